@@ -60,7 +60,7 @@ class ArchitectureTest {
             storage.disk:      storage.sqlite
             storage.directory: kvstore.. raft.. sql.storage storage.. system
             kvstore..:         auth lease mvcc statemachine storage.bundle storage.sqlite system
-            raft..:            metrics storage.files
+            raft..:            membership.roles metrics storage.files
             raft.jraft:        raft.transport
             raft.transport:    metrics
             etcdformat.bolt:

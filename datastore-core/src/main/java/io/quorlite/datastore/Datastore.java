@@ -24,6 +24,7 @@ import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.RangeSink;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
+import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.roles.RoleMember;
@@ -340,6 +341,11 @@ public final class Datastore implements AutoCloseable {
     /** Returns this member's disk space status, as of the latest periodic check. */
     public DiskStatus disk() {
         return node.health().disk().status();
+    }
+
+    /** Returns the partial failures that this member currently observes, such as a stalled disk or a blocked port. */
+    public List<Impairment> impairments() {
+        return node.replication().impairments();
     }
 
     /** Returns how much of this member's heap the key index takes, and its limit. */

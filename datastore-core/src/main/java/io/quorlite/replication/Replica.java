@@ -89,6 +89,14 @@ public interface Replica {
     }
 
     /**
+     * Returns whether {@link #apply} is replacing all data, which takes long without being a stall. May be called on
+     * any thread; must not block.
+     */
+    default boolean isLoading() {
+        return false;
+    }
+
+    /**
      * Handles a request that a member sent to this leader with {@code Replication.askLeader}. May be called on any
      * thread; must not block.
      */

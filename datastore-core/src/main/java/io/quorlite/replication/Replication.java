@@ -70,6 +70,19 @@ public interface Replication extends AutoCloseable {
         return ReplicationCounts.NONE;
     }
 
+    /** Returns the partial failures that this member currently observes. */
+    default List<Impairment> impairments() {
+        return List.of();
+    }
+
+    /**
+     * Returns whether bulk data is moving between this member and another. A large proposal that takes long is then
+     * probably making progress on a slow link, and proposing it again would only delay it.
+     */
+    default boolean isTransferring() {
+        return false;
+    }
+
     /** Returns each member's replication progress, or an empty list if this member is not the leader. */
     List<MemberProgress> progress();
 

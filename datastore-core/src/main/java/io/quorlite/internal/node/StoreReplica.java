@@ -418,6 +418,11 @@ public final class StoreReplica implements Replica {
     }
 
     @Override
+    public boolean isLoading() {
+        return metrics.isInstalling();
+    }
+
+    @Override
     public CompletableFuture<byte[]> answer(byte[] request) {
         try {
             if (HashRequest.matches(request)) {

@@ -9,12 +9,15 @@ import io.quorlite.internal.raft.jraft.NettyRpcServer;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.jraft.QuorliteNodeOptions;
 import io.quorlite.internal.raft.jraft.VotingPolicy;
+import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.raft.log.VoteStore;
+import io.quorlite.internal.raft.membership.Incarnations;
 import io.quorlite.internal.raft.membership.LeaderFailureDetector;
 import io.quorlite.internal.raft.membership.LeadershipTransfers;
 import io.quorlite.internal.raft.membership.MemberChanges;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.membership.Membership;
+import io.quorlite.internal.raft.membership.MovePublisher;
 import io.quorlite.internal.raft.snapshot.LogRetention;
 import io.quorlite.internal.raft.snapshot.SnapshotDownload;
 import io.quorlite.internal.raft.snapshot.SnapshotReceiver;
@@ -23,11 +26,13 @@ import io.quorlite.internal.raft.snapshot.SnapshotStagingFile;
 import io.quorlite.internal.raft.snapshot.SnapshotStore;
 import io.quorlite.internal.raft.snapshot.SnapshotUri;
 import io.quorlite.internal.raft.snapshot.Snapshots;
+import io.quorlite.internal.raft.stall.LinkMonitor;
+import io.quorlite.internal.raft.stall.StallHandover;
+import io.quorlite.internal.raft.stall.StallMonitor;
 import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.state.FollowerProgress;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
-import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerKinds;
@@ -35,6 +40,7 @@ import io.quorlite.internal.raft.transport.PeerListener;
 import io.quorlite.internal.raft.transport.PeerReply;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.RemovedFromClusterException;
@@ -72,8 +78,15 @@ final class RaftMember {
     private static final int RPC_THREADS = 4;
     private static final AtomicLong NEXT_LOCAL_GROUP_SUFFIX = new AtomicLong();
 
+    /** The components that only a member with peer networking has. */
+    record Network(PeerTransport transport, Incarnations incarnations) {}
+
     private final RaftConfig config;
     private final Replica replica;
+    private final @Nullable Network network;
+    private final LeaderRequests leaderRequests;
+    private final StallMonitor stalls;
+    private final @Nullable StallHandover handover;
     private final FatalFailures failures;
     private final PeerId self;
     private final ObservedLogStorage log;
@@ -100,6 +113,7 @@ final class RaftMember {
     private final ScheduledThreadPoolExecutor snapshotSenderThread;
     private final ScheduledThreadPoolExecutor snapshotCreatorThread;
     private final ScheduledThreadPoolExecutor memberWorker;
+    private final ScheduledThreadPoolExecutor watchdog;
 
     RaftMember(
             RaftConfig config,
@@ -107,19 +121,20 @@ final class RaftMember {
             FatalFailures failures,
             VoteStore votes,
             ObservedLogStorage log,
-            Durations syncs,
+            SegmentedLogStorage segments,
             @Nullable SnapshotMeta record,
             MemberRegistry registry,
-            @Nullable PeerTransport transport,
+            @Nullable Network network,
             Configuration initial,
             CommittedLog committed) {
         committed.opened(log);
         this.config = config;
         this.replica = replica;
         this.failures = failures;
-        this.transport = transport;
+        this.network = network;
+        this.transport = network == null ? null : network.transport();
         this.log = log;
-        this.syncs = syncs;
+        this.syncs = segments.syncs();
         long selfId = config.self().id();
         this.self = PeerIds.of(selfId);
         this.timer = thread("raft-timer");
@@ -127,18 +142,20 @@ final class RaftMember {
         this.snapshotSenderThread = thread("raft-copies");
         this.snapshotCreatorThread = thread("raft-copy-maker");
         this.memberWorker = thread("raft-members");
+        this.watchdog = thread("raft-watchdog");
         this.engine = new EngineNode(groupId(config), self);
         this.node = engine.node();
         this.leadership = new Leadership(this::leadershipChanged);
         this.membership = new Membership(selfId, registry, log, replica, transport, initial);
         this.lostTailPolicy = new LostLogTailPolicy(config.self().name(), log, replica, log.getLastLogIndex());
-        this.backoff = new ElectionBackoff(membership::hasConnectedQuorum, lostTailPolicy::mayStand);
+        this.backoff = new ElectionBackoff(membership::hasConnectedQuorum, this::mayStand);
         CommitNotifier notifier = new CommitNotifier(selfId);
         this.options = new QuorliteNodeOptions(transport, backoff, notifier);
         this.progress = new FollowerProgress(
-                selfId, node, leadership, transport, options.responses(), config.electionTimeout());
+                selfId, engine, leadership, transport, options.responses(), config.electionTimeout());
         this.changes = new MemberChanges(engine, leadership, membership, progress, memberWorker);
         this.proposals = new Proposals(node, leadership, transport, config);
+        this.leaderRequests = new LeaderRequests(replica, leadership, transport, config.forwardTimeout());
         this.barriers = new ReadBarriers(
                 engine,
                 leadership,
@@ -171,11 +188,27 @@ final class RaftMember {
                         () -> SnapshotStagingFile.freeBytes(config.directory()),
                         System::nanoTime),
                 config);
-        options.setNewestTerm(votes::getTerm);
+        options.setNewestTerm(() -> Math.max(votes.getTerm(), leadership.resignedTerm() + 1));
         EngineOptions.set(options, config, initial);
         options.setServiceFactory(new NodeStorage(log, votes, store));
-        options.setFsm(new ReplicaStateMachine(
-                replica, leadership, membership, log, store, notifier, failures, timer, selfId, node, snapshots));
+        ReplicaStateMachine stateMachine = new ReplicaStateMachine(
+                replica, leadership, membership, log, store, notifier, failures, timer, selfId, node, snapshots);
+        options.setFsm(stateMachine);
+        this.stalls = new StallMonitor(
+                config,
+                new StallMonitor.Operations(segments.changes(), votes.writes(), stateMachine.batches()),
+                replica,
+                engine,
+                leadership,
+                network == null ? null : new LinkMonitor(network.transport(), membership, network.incarnations()),
+                snapshotWorker);
+        this.handover = transport == null
+                ? null
+                : new StallHandover(stalls, engine, leadership, membership, transport, votes::getTerm, watchdog);
+    }
+
+    private boolean mayStand() {
+        return lostTailPolicy.mayStand() && (handover == null || handover.mayStand());
     }
 
     /**
@@ -212,8 +245,9 @@ final class RaftMember {
     void start(UnaryOperator<Timer> timers) throws IOException {
         boolean started = false;
         try {
-            if (transport != null) {
-                listen(transport);
+            if (network != null) {
+                network.incarnations().start(network.transport(), membership, snapshotWorker);
+                listen(network.transport());
             }
             boolean initialised = engine.start(options, timers);
             failures.started(cause -> timer.execute(() -> engine.fail(cause)));
@@ -223,6 +257,14 @@ final class RaftMember {
             }
             started = true;
             changes.start();
+            new MovePublisher(
+                            membership.registry(),
+                            barriers::barrier,
+                            replica::appliedIndex,
+                            entry -> proposals.propose(entry, RaftReplication.IGNORE_OUTCOME),
+                            failures)
+                    .start(memberWorker);
+            stalls.start(watchdog, handover == null ? () -> {} : handover::tick);
             watchForRemoval();
         } finally {
             if (!started) {
@@ -236,7 +278,7 @@ final class RaftMember {
     private void listen(PeerTransport peers) throws IOException {
         peers.handle(PeerKinds.PROPOSE, (from, request, reply) -> proposals.proposeFor(request, reply));
         peers.handle(PeerKinds.BARRIER, (from, question, reply) -> barriers.handleReadIndexRequest(question, reply));
-        peers.handle(PeerKinds.LEADER_REQUEST, (from, question, reply) -> handleLeaderRequest(question, reply));
+        peers.handle(PeerKinds.LEADER_REQUEST, (from, question, reply) -> leaderRequests.handle(question, reply));
         peers.handle(PeerKinds.ANNOUNCE_ADDRESS, this::announced, timer);
         peers.addListener(announcingListener(peers));
         peers.addListener(new LeaderFailureDetector(
@@ -247,6 +289,7 @@ final class RaftMember {
         snapshotReceiver.deleteLeftovers(snapshotSenderThread);
         NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, votingPolicy(), snapshotReceiver);
         rpc.acceptEntriesWhile(replica::hasRoom);
+        rpc.rejectRequestsWhile(() -> handover != null && handover.isFenced());
         server = rpc;
         peers.start();
         rpc.init(null);
@@ -265,7 +308,7 @@ final class RaftMember {
 
             @Override
             public boolean mayStand() {
-                return lostTailPolicy.mayStand();
+                return RaftMember.this.mayStand();
             }
 
             @Override
@@ -328,30 +371,8 @@ final class RaftMember {
         transfers.leadershipChanged(view);
     }
 
-    CompletableFuture<byte[]> askLeader(byte[] request) {
-        Leadership.View view = leadership.view();
-        if (view.leading()) {
-            return replica.answer(request);
-        }
-        if (view.leaderId() == 0 || transport == null) {
-            return CompletableFuture.failedFuture(new ReplicationException(Kind.NO_LEADER, "no leader is known"));
-        }
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        transport
-                .call(view.leaderId(), PeerKinds.LEADER_REQUEST, request, config.forwardTimeout())
-                .whenComplete((bytes, error) -> {
-                    if (error != null) {
-                        result.completeExceptionally(PeerResponse.reason(error));
-                        return;
-                    }
-                    PeerResponse response = PeerResponse.decode(bytes);
-                    if (response.outcome() == PeerResponse.Outcome.DONE) {
-                        result.complete(response.value());
-                    } else {
-                        result.completeExceptionally(response.reason());
-                    }
-                });
-        return result;
+    LeaderRequests leaderRequests() {
+        return leaderRequests;
     }
 
     /** Downloads and installs the leader's snapshot; see {@link io.quorlite.replication.Replication#fetchDatabase}. */
@@ -365,44 +386,17 @@ final class RaftMember {
         return receiver.fetch(new SnapshotUri(view.leaderId(), new byte[0], members), leastIndex, installation);
     }
 
-    private void handleLeaderRequest(byte[] request, PeerReply reply) {
-        if (!leadership.view().leading()) {
-            reply.send(PeerResponse.failed(new ReplicationException(Kind.NOT_LEADER, "not the leader")));
-            return;
-        }
-        replica.answer(request)
-                .whenComplete((response, error) ->
-                        reply.send(error == null ? encodeIfFits(response) : PeerResponse.failed(error)));
-    }
-
-    /**
-     * Encodes the leader's response to a forwarded request, or a {@code TOO_LARGE} error if it exceeds the size limit
-     * for messages between members. The transport's generic error would make the caller retry.
-     */
-    private byte[] encodeIfFits(byte[] response) {
-        byte[] done = PeerResponse.done(response);
-        return transport == null || done.length <= transport.config().payloadBytesMax()
-                ? done
-                : PeerResponse.failed(new ReplicationException(
-                        Kind.TOO_LARGE,
-                        "the response of " + response.length
-                                + " bytes exceeds the size limit for messages between members"));
-    }
-
     ReplicationStatus status() {
         Leadership.View view = leadership.view();
-        long committed = 0;
-        long last = 0;
         ReplicationStatus.Role role = role(node.getNodeState(), view);
-        if (role != ReplicationStatus.Role.STOPPED) {
-            try {
-                committed = node.getLastCommittedIndex();
-                last = node.getLastLogIndex();
-            } catch (IllegalStateException e) {
-                role = ReplicationStatus.Role.STOPPED; // the node stopped after its state was read
-            }
-        }
+        boolean stopped = role == ReplicationStatus.Role.STOPPED;
+        long committed = stopped ? 0 : engine.committedIndex();
+        long last = stopped ? 0 : engine.lastIndex();
         return new ReplicationStatus(config.self().id(), role, view.term(), view.leaderId(), committed, last);
+    }
+
+    List<Impairment> impairments() {
+        return stalls.impairments();
     }
 
     /**
@@ -493,7 +487,7 @@ final class RaftMember {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS_MAX);
         String obstacle = "";
         try {
-            while (node.isLeader() && membership.current().size() > 1) {
+            while (engine.leadsNow() && membership.current().size() > 1) {
                 long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
                 if (leftMillis <= 0) {
                     LOG.info(
@@ -524,12 +518,13 @@ final class RaftMember {
         if (server != null) {
             server.shutdown();
         }
-        if (transport != null) {
-            transport.close();
+        if (network != null) {
+            network.transport().close();
+            network.incarnations().close();
         }
         membership.registry().close();
         for (ScheduledThreadPoolExecutor each :
-                List.of(timer, snapshotWorker, snapshotSenderThread, snapshotCreatorThread, memberWorker)) {
+                List.of(timer, snapshotWorker, snapshotSenderThread, snapshotCreatorThread, memberWorker, watchdog)) {
             each.shutdown();
         }
     }

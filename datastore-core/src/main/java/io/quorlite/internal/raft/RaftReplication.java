@@ -4,6 +4,7 @@ import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.raft.log.VoteStore;
+import io.quorlite.internal.raft.membership.Incarnations;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.snapshot.SnapshotRecord;
 import io.quorlite.internal.raft.snapshot.SnapshotStagingFile;
@@ -15,6 +16,7 @@ import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.CorruptLogException;
+import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
@@ -44,11 +46,13 @@ import org.jspecify.annotations.Nullable;
  * {@link ReadBarriers}. It uses these files, in the directories that {@link RaftConfig} names:
  *
  * <pre>
- * directory/log       log segments
- * directory/vote      term and vote
- * directory/snapshot  {@link SnapshotRecord}
- * directory/members   {@link MemberRegistry}
- * staging             snapshots in transit; outgoing ones are deleted at startup
+ * directory/log           log segments
+ * directory/vote          term and vote
+ * directory/snapshot      {@link SnapshotRecord}
+ * directory/members       {@link MemberRegistry}
+ * directory/moves         addresses that were changed while the member was stopped
+ * directory/incarnations  {@link Incarnations}
+ * staging                 snapshots in transit; outgoing ones are deleted at startup
  * </pre>
  */
 public final class RaftReplication implements Replication {
@@ -147,19 +151,26 @@ public final class RaftReplication implements Replication {
             AddressBook book = new AddressBook();
             MemberRegistry registry = MemberRegistry.open(
                     config.directory().resolve("members"), book, announced(config), config.initialMembers());
-            PeerTransport transport = config.networked()
-                    ? environment.transports().create(transportConfig, book, registry::removed)
-                    : null;
+            RaftMember.Network network = null;
+            if (config.networked()) {
+                Incarnations incarnations = Incarnations.open(
+                        config.directory().resolve("incarnations"),
+                        config.self().id(),
+                        registry,
+                        failures);
+                network = new RaftMember.Network(
+                        environment.transports().create(transportConfig, book, incarnations), incarnations);
+            }
             RaftMember starting = new RaftMember(
                     config,
                     replica,
                     failures,
                     votes,
                     new ObservedLogStorage(segments, recordIndex, replica.appliedIndex(), replica.completeIndex()),
-                    segments.syncs(),
+                    segments,
                     record,
                     registry,
-                    transport,
+                    network,
                     initialConfiguration(),
                     committed);
             starting.start(environment.timers());
@@ -284,7 +295,7 @@ public final class RaftReplication implements Replication {
         RaftMember running = member;
         return running == null || running.failed()
                 ? CompletableFuture.failedFuture(stopped())
-                : running.askLeader(question);
+                : running.leaderRequests().ask(question);
     }
 
     @Override
@@ -317,6 +328,18 @@ public final class RaftReplication implements Replication {
     public ReplicationCounts counts() {
         RaftMember running = member;
         return running == null ? ReplicationCounts.NONE : running.counts();
+    }
+
+    @Override
+    public List<Impairment> impairments() {
+        RaftMember running = member;
+        return running == null || running.failed() ? List.of() : running.impairments();
+    }
+
+    @Override
+    public boolean isTransferring() {
+        PeerTransport transport = transport();
+        return transport != null && transport.isTransferring();
     }
 
     @Override
@@ -424,7 +447,7 @@ public final class RaftReplication implements Replication {
     }
 
     /** A listener that ignores the outcome, for proposals that are repeated until they are seen to be committed. */
-    private static final ProposalListener IGNORE_OUTCOME = new ProposalListener() {
+    static final ProposalListener IGNORE_OUTCOME = new ProposalListener() {
         @Override
         public void sent(long term) {}
 
@@ -440,7 +463,7 @@ public final class RaftReplication implements Replication {
         return member;
     }
 
-    /** Returns the transport, for tests that break connections. */
+    /** Returns the transport, or null if the member is not running or has no peer networking. */
     @Nullable PeerTransport transport() {
         RaftMember running = member;
         return running == null ? null : running.transport();

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.internal.raft.jraft.CommitNotifier;
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.jraft.PeerIds;
@@ -66,6 +67,7 @@ final class ReplicaStateMachine implements StateMachine {
 
     private final List<CommittedEntry> batch = new ArrayList<>();
     private final List<Closure> closures = new ArrayList<>();
+    private final OperationCounter batches = new OperationCounter();
     private int batchBytes;
     private long appliedBytes; // the size of the entries applied since the last call of applied()
 
@@ -92,6 +94,11 @@ final class ReplicaStateMachine implements StateMachine {
         this.selfId = selfId;
         this.node = node;
         this.snapshots = snapshots;
+    }
+
+    /** Returns the counter of the batches that are passed to the replica. */
+    OperationCounter batches() {
+        return batches;
     }
 
     @Override
@@ -146,7 +153,12 @@ final class ReplicaStateMachine implements StateMachine {
 
     private void flush() {
         if (!batch.isEmpty()) {
-            replica.apply(List.copyOf(batch));
+            batches.begin();
+            try {
+                replica.apply(List.copyOf(batch));
+            } finally {
+                batches.end();
+            }
             batch.clear();
             batchBytes = 0;
         }
@@ -217,7 +229,7 @@ final class ReplicaStateMachine implements StateMachine {
     @Override
     public void onLeaderStop(Status status) {
         guarded(() -> {
-            boolean wasLeader = leadership.view().ready();
+            boolean wasLeader = leadership.wasReady();
             leadership.leaderless();
             if (wasLeader) {
                 replica.leadershipLost();

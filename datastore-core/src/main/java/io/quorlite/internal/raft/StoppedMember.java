@@ -10,6 +10,7 @@ import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.snapshot.SnapshotRecord;
 import io.quorlite.internal.raft.transport.AddressBook;
 import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
 import io.quorlite.sofajraft.conf.ConfigurationManager;
@@ -26,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -165,6 +167,16 @@ public final class StoppedMember {
             SnapshotRecord.write(directory.resolve("snapshot"), record(appliedIndex, appliedTerm, initialMembers));
             require(opened.log.reset(appliedIndex + 1), failure);
         }
+    }
+
+    /** Durably gives members new peer addresses, by member ID. The member publishes them once there is a leader. */
+    public void move(Map<Long, PeerAddress> addresses) throws IOException {
+        MemberRegistry.open(
+                        directory.resolve("members"),
+                        new AddressBook(),
+                        MemberRegistry.withoutAddress(self),
+                        initialMembers)
+                .move(addresses);
     }
 
     private static void require(boolean done, AtomicReference<@Nullable Throwable> failure) throws IOException {

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Wraps the real disk, and blocks writes to log segments while the gate is shut. */
 public final class GatedDisk {
     private final AtomicInteger waiting = new AtomicInteger();
+    private volatile boolean gatesVotes;
     private volatile CountDownLatch gate = new CountDownLatch(0);
 
     /** Creates a replicated log on this disk. */
@@ -25,6 +26,12 @@ public final class GatedDisk {
         gate = new CountDownLatch(1);
     }
 
+    /** Blocks the writes to the vote file too, as a disk does that hangs completely. */
+    void shutWithVotes() {
+        gatesVotes = true;
+        shut();
+    }
+
     public void open() {
         gate.countDown();
     }
@@ -35,21 +42,19 @@ public final class GatedDisk {
     }
 
     Disk disk() {
-        return proxy(Disk.class, Disk.local(), false);
+        return proxy(Disk.class, Disk.local(), "");
     }
 
-    private <T> T proxy(Class<T> type, T real, boolean gated) {
+    private <T> T proxy(Class<T> type, T real, String path) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    boolean gated = path.endsWith(".segment") || (gatesVotes && path.endsWith("vote"));
                     if (gated && method.getName().equals("write")) {
                         pass();
                     }
                     Object result = call(real, method, arguments);
                     return result instanceof DiskFile file
-                            ? proxy(
-                                    DiskFile.class,
-                                    file,
-                                    String.valueOf(arguments[0]).endsWith(".segment"))
+                            ? proxy(DiskFile.class, file, String.valueOf(arguments[0]))
                             : result;
                 }));
     }

@@ -6,15 +6,16 @@ import io.quorlite.internal.raft.transport.AddressBook;
 import io.quorlite.internal.raft.transport.Admission;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Creates transports that delay each snapshot chunk and count the requested chunks. */
+/** Creates transports that delay each snapshot chunk and count the requested bytes. */
 final class SlowSnapshotTransports implements RaftEnvironment.Transports {
-    final AtomicInteger chunks = new AtomicInteger();
+    final AtomicInteger requestedBytes = new AtomicInteger();
     private final Executor later;
 
     SlowSnapshotTransports(long chunkMillis) {
@@ -33,7 +34,7 @@ final class SlowSnapshotTransports implements RaftEnvironment.Transports {
                 if (kind != SnapshotMessages.READ) {
                     return super.call(memberId, kind, payload, timeout);
                 }
-                chunks.incrementAndGet();
+                requestedBytes.addAndGet(ByteBuffer.wrap(payload).getInt(payload.length - Integer.BYTES));
                 return CompletableFuture.supplyAsync(() -> super.call(memberId, kind, payload, timeout), later)
                         .thenCompose(answer -> answer);
             }

@@ -37,7 +37,7 @@ class SnapshotResumeTest {
             copied.start(copies);
             copied.awaitSnapshotInstalled();
 
-            assertThat(copies.chunks.get()).isBetween(1, MEGABYTES + 1 - (BEFORE - 1));
+            assertThat(copies.requestedBytes.get()).isBetween(1, (MEGABYTES + 1 - (BEFORE - 1)) << 20);
         }
     }
 
@@ -56,7 +56,7 @@ class SnapshotResumeTest {
             copied.start(copies);
             copied.awaitSnapshotInstalled();
 
-            assertThat(copies.chunks.get()).isBetween(1, MEGABYTES + 1 - (BEFORE - 1));
+            assertThat(copies.requestedBytes.get()).isBetween(1, (MEGABYTES + 1 - (BEFORE - 1)) << 20);
         }
     }
 
@@ -93,9 +93,9 @@ class SnapshotResumeTest {
     private void interrupted(Trio trio, LaggingMember copied) throws Exception {
         copied.start(copies);
         // the count includes one chunk that is still in flight
-        Polling.await("a part of the copy", () -> copies.chunks.get() > BEFORE);
+        Polling.await("a part of the copy", () -> copies.requestedBytes.get() > BEFORE << 20);
         trio.stop(copied.lagging);
         assertThat(trio.replica(copied.lagging).installs).isZero();
-        copies.chunks.set(0);
+        copies.requestedBytes.set(0);
     }
 }

@@ -164,7 +164,7 @@ class SnapshotTransferTest {
             for (int cuts = 0; cuts < 6; cuts++) {
                 Polling.await("asked to install", () -> isReceivingSnapshot(trio, copied));
                 Objects.requireNonNull(trio.raft(copied.lagging).transport())
-                        .disconnectInbound(copied.leader, "a flaky network");
+                        .disconnect(copied.leader, "a flaky network");
                 Polling.await("the request is lost", () -> !isReceivingSnapshot(trio, copied));
             }
             Polling.await("asked to install", () -> isReceivingSnapshot(trio, copied));

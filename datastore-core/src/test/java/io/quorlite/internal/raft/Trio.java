@@ -2,6 +2,7 @@ package io.quorlite.internal.raft;
 
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.support.FileTrees;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
@@ -10,8 +11,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +25,7 @@ public final class Trio implements AutoCloseable {
     private final Path directory;
     private final UnaryOperator<RaftConfig.Builder> settings;
     private final List<Member> members = new ArrayList<>();
+    private final Map<Integer, PeerAddress> listenAddresses = new HashMap<>();
     private final RaftReplication[] rafts = new RaftReplication[5];
     private final FileReplica[] replicas = new FileReplica[5];
 
@@ -72,10 +78,16 @@ public final class Trio implements AutoCloseable {
                 new RaftEnvironment(disk, RaftEnvironment.REAL.transports(), RaftEnvironment.REAL.timers()));
     }
 
+    /** Makes a member listen on {@code address} from its next start, for example behind a proxy. */
+    void listenOn(int id, PeerAddress address) {
+        listenAddresses.put(id, address);
+    }
+
     void start(Member self, List<Member> initial, RaftEnvironment ports) throws IOException {
         int id = (int) self.id();
         RaftConfig.Builder builder = RaftConfig.builder(directory.resolve("raft" + id), 77, self)
                 .initialMembers(initial)
+                .listen(listenAddresses.getOrDefault(id, self.peerAddress()))
                 .electionTimeout(Duration.ofMillis(600))
                 .logSegmentBytes(1 << 20);
         replicas[id] = new FileReplica(directory.resolve("db" + id).resolve("entries"));
@@ -87,6 +99,24 @@ public final class Trio implements AutoCloseable {
     void stop(int id) throws IOException {
         rafts[id].close();
         replicas[id].close();
+    }
+
+    /** Deletes all files of a stopped member. */
+    void wipe(int id) throws IOException {
+        FileTrees.delete(directory.resolve("raft" + id));
+        FileTrees.delete(directory.resolve("db" + id));
+    }
+
+    /** Proposes {@code text} on a member until that member has applied it. Retries add a suffix to the text. */
+    void write(int id, String text) {
+        AtomicInteger attempts = new AtomicInteger();
+        Polling.await(
+                "a write on member " + id,
+                () -> replicas[id]
+                        .propose(rafts[id], text + "'".repeat(attempts.getAndIncrement() % 50))
+                        .orTimeout(2, TimeUnit.SECONDS)
+                        .handle((index, failure) -> failure == null)
+                        .join());
     }
 
     /** Permanently closes a member's connections in both directions. The member keeps running until it is stopped. */

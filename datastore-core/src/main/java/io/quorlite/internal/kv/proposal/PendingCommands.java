@@ -29,16 +29,18 @@ final class PendingCommands {
         final int bytes;
         final int operations;
         final long deadlineNanos;
+        final long graceNanos; // how long after the deadline a slow transfer of the command may continue
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
 
         @Nullable InFlightEntry entry; // null while queued
 
-        Pending(Proposal proposal, boolean resendable, int bytes, int operations, long deadlineNanos) {
+        Pending(Proposal proposal, boolean resendable, int bytes, int operations, long deadlineNanos, long graceNanos) {
             this.proposal = proposal;
             this.resendable = resendable;
             this.bytes = bytes;
             this.operations = operations;
             this.deadlineNanos = deadlineNanos;
+            this.graceNanos = graceNanos;
         }
 
         long sequence() {
@@ -109,14 +111,20 @@ final class PendingCommands {
         return pending.containsKey(command.sequence());
     }
 
-    /** Returns the commands whose deadline is at or before {@code nowNanos}. */
-    List<Pending> expired(long nowNanos) {
+    /**
+     * Returns the commands whose deadline is at or before {@code nowNanos}.
+     *
+     * @param transferring whether sent commands may use their grace period
+     */
+    List<Pending> expired(long nowNanos, boolean transferring) {
         List<Pending> late = new ArrayList<>();
         for (Pending candidate : pending.values()) {
             if (candidate.deadlineNanos - nowNanos > 0) {
                 break;
             }
-            late.add(candidate);
+            if (!transferring || !candidate.isSent() || nowNanos - candidate.deadlineNanos >= candidate.graceNanos) {
+                late.add(candidate);
+            }
         }
         return late;
     }

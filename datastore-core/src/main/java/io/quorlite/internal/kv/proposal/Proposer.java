@@ -63,6 +63,12 @@ public final class Proposer {
      */
     private static final int WAIT_DIVISOR = 2;
 
+    /**
+     * The rate of the slowest link that a chunk of an SQL commit or of a restore waits for. Such a command is proposed
+     * again after a timeout, so on a slow link a fixed timeout would add duplicates faster than they can be sent.
+     */
+    private static final int SLOWEST_BYTES_PER_SECOND = 2 << 10;
+
     private static final Logger log = LoggerFactory.getLogger(Proposer.class);
 
     private final Replication replication;
@@ -136,7 +142,8 @@ public final class Proposer {
                 return CompletableFuture.failedFuture(rejection);
             }
             RequestId id = new RequestId(origin, ++lastSequence);
-            added = new Pending(new Proposal(id, command), resend, bytes, operations, now + timeoutNanos);
+            long graceNanos = ignoreBacklog ? TimeUnit.SECONDS.toNanos(bytes / SLOWEST_BYTES_PER_SECOND) : 0;
+            added = new Pending(new Proposal(id, command), resend, bytes, operations, now + timeoutNanos, graceNanos);
             pending.add(added);
         }
         send();
@@ -205,15 +212,21 @@ public final class Proposer {
 
     /** Fails the commands whose deadline has passed. Call it periodically. */
     public void expire() {
+        boolean transferring = isTransferring();
         List<Runnable> completions = new ArrayList<>();
         synchronized (lock) {
             takeDeferred(completions);
-            for (Pending command : pending.expired(nanoClock.getAsLong())) {
+            for (Pending command : pending.expired(nanoClock.getAsLong(), transferring)) {
                 fail(command, timedOut(command), completions);
             }
         }
         completions.forEach(Runnable::run);
         send();
+    }
+
+    /** Returns whether bulk data is moving on a link to another member; see {@link Replication#isTransferring}. */
+    public boolean isTransferring() {
+        return replication.isTransferring();
     }
 
     /** Returns the number of commands that have not completed yet. */

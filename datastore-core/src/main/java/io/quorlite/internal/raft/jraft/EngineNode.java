@@ -13,10 +13,12 @@ import io.quorlite.sofajraft.error.RaftError;
 import io.quorlite.sofajraft.error.RaftException;
 import io.quorlite.sofajraft.rpc.RpcRequests.ReadIndexRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.ReadIndexResponse;
+import io.quorlite.sofajraft.rpc.RpcRequests.TimeoutNowRequest;
 import io.quorlite.sofajraft.rpc.RpcResponseClosureAdapter;
 import io.quorlite.sofajraft.util.timer.Timer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a SOFAJRaft node, and adds the operations that its public interface lacks. Thread-safe, except for start and
@@ -26,6 +28,7 @@ public final class EngineNode {
     private final NodeImpl node;
     private final PeerId self;
     private final ReadIndexRequest readIndex;
+    private volatile @Nullable UnlockedIndexes indexes;
     private boolean started;
 
     public EngineNode(String group, PeerId self) {
@@ -58,6 +61,7 @@ public final class EngineNode {
                         : ReplicatorWakeUps.during(node.getGroupId(), transport, () -> node.init(options)));
         if (started) {
             LearnersTimer.start(node);
+            indexes = new UnlockedIndexes(node);
         }
         return started;
     }
@@ -114,6 +118,35 @@ public final class EngineNode {
      */
     public boolean leadsNow() {
         return node.isLeader(false);
+    }
+
+    /** Returns the index of the last log entry, or 0 before the start. Does not take SOFAJRaft's lock. */
+    public long lastIndex() {
+        UnlockedIndexes now = indexes;
+        return now == null ? 0 : now.last();
+    }
+
+    /** Returns the highest index known to be committed, or 0 before the start. Does not take SOFAJRaft's lock. */
+    public long committedIndex() {
+        UnlockedIndexes now = indexes;
+        return now == null ? 0 : now.committed();
+    }
+
+    /**
+     * Tells a voter to start an election now, as the last step of a leadership transfer does. Takes no lock, and unlike
+     * a transfer it also works during a configuration change. That is safe, because Raft allows an election at any
+     * time.
+     *
+     * @param term the term in which this member was the leader
+     */
+    public void requestElection(PeerTransport transport, long memberId, long term) {
+        TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
+                .setGroupId(node.getGroupId())
+                .setServerId(self.toString())
+                .setPeerId(PeerIds.of(memberId).toString())
+                .setTerm(term)
+                .build();
+        transport.send(memberId, EngineMessage.TIMEOUT_NOW.kind(), ProtoBody.request(request));
     }
 
     /** Returns the newest configuration, which may not be applied yet. */

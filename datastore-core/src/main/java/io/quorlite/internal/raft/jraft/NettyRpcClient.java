@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * client reports the current connection state, and the transport connects in the background.
  */
 final class NettyRpcClient implements RpcClient {
+    private final AppendPipelines pipelines = new AppendPipelines();
     private @Nullable PeerTransport transport;
     private @Nullable QuorliteNodeOptions options;
     private @Nullable PeerListener listener;
@@ -84,6 +85,11 @@ final class NettyRpcClient implements RpcClient {
         this.replicators = replicators;
         listener = new PeerListener() {
             @Override
+            public void inboundConnected(long memberId) {
+                connected(memberId);
+            }
+
+            @Override
             public void connected(long memberId) {
                 // A leader that could not reach the peer at first has no replicator for it until checkReplicator is
                 // called. That call takes the node's lock, so it must not run on an event loop. Until SOFAJRaft first
@@ -98,7 +104,7 @@ final class NettyRpcClient implements RpcClient {
     @Override
     public boolean checkConnection(Endpoint endpoint) {
         connectionRequested = true;
-        return transport().isConnected(PeerIds.memberId(endpoint));
+        return transport().isReachable(PeerIds.memberId(endpoint));
     }
 
     @Override
@@ -170,11 +176,12 @@ final class NettyRpcClient implements RpcClient {
             throw new IllegalArgumentException("unsupported message type for an RPC between members: "
                     + message.getDescriptorForType().getFullName());
         }
-        if (options != null && message instanceof AppendEntriesRequest append && options.isTermOver(append.getTerm())) {
+        long term = message instanceof AppendEntriesRequest append ? append.getTerm() : Long.MAX_VALUE;
+        if (isTermOver(term)) {
             // A deposed leader's replicator may still finish its current request. It may have read entries that the new
             // leader wrote over this log, or applied the new leader's commit index to its own entries.
             failed.take(new RemotingException(
-                    "AppendEntries was not sent: this member is no longer the leader of term " + append.getTerm()));
+                    "AppendEntries was not sent: this member is no longer the leader of term " + term));
             return;
         }
         long memberId = PeerIds.memberId(endpoint);
@@ -185,6 +192,12 @@ final class NettyRpcClient implements RpcClient {
         long timeoutNanos = options == null
                 ? TimeUnit.MILLISECONDS.toNanos(timeoutMillis)
                 : options.responseTimeoutNanos(kind, timeoutMillis);
+        AppendPipelines.Pipeline pipeline =
+                message instanceof AppendEntriesRequest append ? pipelines.of(memberId, append) : null;
+        if (pipeline != null && pipeline.broken) {
+            failed.take(new RemotingException("AppendEntries was not sent, because an earlier request failed"));
+            return;
+        }
         PeerResponses.Request tracked =
                 options == null ? null : options.responses().sent(memberId, message);
         ReplyListener reply = new ReplyListener() {
@@ -210,13 +223,26 @@ final class NettyRpcClient implements RpcClient {
                 failed.take(translated(failure));
             }
 
+            /** Lets log entries wait for a slow link without a time limit, as long as the follower can accept them. */
+            @Override
+            public boolean isObsolete(boolean overdue) {
+                return pipeline == null ? overdue : pipeline.broken || isTermOver(term);
+            }
+
             private void over() {
+                if (pipeline != null) {
+                    pipeline.broken = true;
+                }
                 if (tracked != null) {
                     tracked.failed();
                 }
             }
         };
         transport().call(memberId, kind.kind(), ProtoBody.request(message), timeoutNanos, reply);
+    }
+
+    private boolean isTermOver(long term) {
+        return options != null && options.isTermOver(term);
     }
 
     private static RemotingException translated(PeerUnavailableException failure) {

@@ -62,6 +62,7 @@ public final class NettyRpcServer implements RpcServer {
     private final ThreadPoolExecutor executor;
     private final ThreadPoolExecutor installer;
     private volatile BooleanSupplier hasFreeSpace = () -> true;
+    private volatile BooleanSupplier fenced = () -> false;
     private volatile boolean started;
 
     /**
@@ -127,6 +128,15 @@ public final class NettyRpcServer implements RpcServer {
         this.hasFreeSpace = hasFreeSpace;
     }
 
+    /**
+     * Makes the server reject all requests while the member must stay out of Raft.
+     *
+     * @param fenced called on the event loop
+     */
+    public void rejectRequestsWhile(BooleanSupplier fenced) {
+        this.fenced = fenced;
+    }
+
     @Override
     public boolean init(@Nullable Void options) {
         transport.addListener(contexts);
@@ -163,6 +173,10 @@ public final class NettyRpcServer implements RpcServer {
     private void accept(EngineMessage kind, RpcProcessor<Message> processor, InboundRequest request, ByteBuf payload) {
         if (!started) {
             request.refuseUnhandled();
+            return;
+        }
+        if (fenced.getAsBoolean()) {
+            request.refuseOverloaded();
             return;
         }
         Message message;

@@ -57,8 +57,13 @@ final class PeerContexts implements PeerListener {
 
     @Override
     public void inboundDisconnected(long memberId) {
+        disconnected(memberId);
+    }
+
+    @Override
+    public void disconnected(long memberId) {
         transport.runOnEventThreadAfter(DISCONNECTED_MILLIS, () -> {
-            if (!transport.hasInboundConnection(memberId)) {
+            if (!transport.hasConnection(memberId)) {
                 drop(memberId);
             }
         });
@@ -143,7 +148,7 @@ final class PeerContexts implements PeerListener {
         /** Closes the socket. SOFAJRaft calls this if too many responses are queued behind an earlier one. */
         @Override
         public void close() {
-            transport.disconnectInbound(memberId, "too many responses were queued, or responses had stalled");
+            transport.disconnect(memberId, "too many responses were queued, or responses had stalled");
         }
     }
 }

@@ -6,7 +6,10 @@ import io.quorlite.sofajraft.protobuf.CodedInputStream;
 import io.quorlite.sofajraft.protobuf.CodedOutputStream;
 import io.quorlite.sofajraft.protobuf.InvalidProtocolBufferException;
 import io.quorlite.sofajraft.protobuf.Message;
+import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.ErrorResponse;
+import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteRequest;
+import io.quorlite.sofajraft.rpc.RpcRequests.TimeoutNowRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -40,6 +43,14 @@ final class ProtoBody implements FrameBody {
     @Override
     public int bytes() {
         return messageBytes + (prefix == NONE ? 0 : 1);
+    }
+
+    /** Returns whether the message is a heartbeat or belongs to an election. */
+    @Override
+    public boolean isUrgent() {
+        return message instanceof AppendEntriesRequest append
+                ? append.getEntriesCount() == 0 && !append.hasData()
+                : message instanceof RequestVoteRequest || message instanceof TimeoutNowRequest;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorlite.internal.raft.log;
 
 import io.quorlite.counts.Durations;
 import io.quorlite.internal.metrics.Histogram;
+import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
@@ -58,6 +59,7 @@ public final class SegmentedLogStorage implements LogStorage {
     private final RecordWriter writer;
     private final LogState state;
     private final Histogram syncs = Histogram.doubling(SYNC_NANOS_MIN, SYNC_BOUNDS);
+    private final OperationCounter changes = new OperationCounter();
 
     /**
      * The monitor that serializes appends, truncations and compactions. It is held for the whole change, including disk
@@ -200,6 +202,11 @@ public final class SegmentedLogStorage implements LogStorage {
     /** Returns the latency histogram of the syncs of appended entries. */
     public Durations syncs() {
         return syncs;
+    }
+
+    /** Returns the counter of appends, truncations and compactions. */
+    public OperationCounter changes() {
+        return changes;
     }
 
     /** Returns the index of the last entry in the log, or the first index minus 1 if the log is empty. */
@@ -522,10 +529,13 @@ public final class SegmentedLogStorage implements LogStorage {
         if (closed || failure != null) {
             return false;
         }
+        changes.begin();
         try {
             change.run();
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
+        } finally {
+            changes.end();
         }
         // The background preallocation may have failed meanwhile.
         return failure == null;

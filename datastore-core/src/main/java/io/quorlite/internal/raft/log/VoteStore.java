@@ -2,6 +2,7 @@ package io.quorlite.internal.raft.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.sofajraft.core.NodeImpl;
 import io.quorlite.sofajraft.entity.EnumOutter.ErrorType;
@@ -36,6 +37,7 @@ public final class VoteStore implements RaftMetaStorage {
     private final Path path;
     private final SlotFile file;
     private final Consumer<Throwable> onFailure;
+    private final OperationCounter writes = new OperationCounter();
     private volatile long term; // written under this lock
     private PeerId votedFor;
     private boolean failed;
@@ -84,6 +86,10 @@ public final class VoteStore implements RaftMetaStorage {
         return !failed && !closed;
     }
 
+    public OperationCounter writes() {
+        return writes;
+    }
+
     /** Returns the last durable term, without waiting for a write in progress. */
     @Override
     public long getTerm() {
@@ -114,12 +120,15 @@ public final class VoteStore implements RaftMetaStorage {
         if (failed || closed) {
             return false;
         }
+        writes.begin();
         try {
             requireValidTransition(newTerm, peer);
             file.write(encode(newTerm, peer));
         } catch (IOException | RuntimeException e) {
             fail(e);
             return false;
+        } finally {
+            writes.end();
         }
         term = newTerm;
         votedFor = peer.copy();

@@ -119,7 +119,7 @@ public final class LeaderFailureDetector implements PeerListener {
     }
 
     private boolean isDisconnected(long memberId) {
-        return !transport.isConnected(memberId) && !transport.hasInboundConnection(memberId);
+        return !transport.hasConnection(memberId);
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ public final class MemberRegistry {
 
     private final Path file;
     private final AddressBook book;
+    private final AddressMoves moves;
     private final TreeMap<Long, Known> known = new TreeMap<>();
     /**
      * The members' names and addresses as received through the Raft log or a snapshot, by ID. Excludes data that comes
@@ -64,7 +66,8 @@ public final class MemberRegistry {
 
     private boolean closed;
 
-    private MemberRegistry(Path file, AddressBook book) {
+    private MemberRegistry(Path file, AddressBook book) throws IOException {
+        this.moves = new AddressMoves(file.resolveSibling("moves"));
         this.file = file;
         this.book = book;
     }
@@ -249,7 +252,41 @@ public final class MemberRegistry {
 
     public synchronized @Nullable Member find(long id) {
         Known found = known.get(id);
-        return found == null ? null : found.member();
+        return found == null ? null : moves.applied(found.member());
+    }
+
+    /** Durably gives members of a stopped member's cluster new addresses, by member ID; see {@link AddressMoves}. */
+    public synchronized void move(Map<Long, PeerAddress> addresses) throws IOException {
+        known.forEach((id, each) -> {
+            PeerAddress address = addresses.get(id);
+            if (address != null) {
+                moves.put(each.member(), address);
+            }
+        });
+        save(); // the file may not exist yet, and the moves refer to the addresses that are known now
+        moves.save();
+    }
+
+    synchronized boolean hasMoves() {
+        return !moves.isEmpty();
+    }
+
+    /**
+     * Returns a log entry with the moved addresses that the log lacks. If there are none, forgets the moves and returns
+     * null. This member must have applied all committed entries, because older entries have older addresses.
+     */
+    synchronized byte @Nullable [] entryOfMoves() throws IOException {
+        List<Known> moved = known.values().stream()
+                .map(Known::member)
+                .filter(member ->
+                        !removed(member.id()) && !moves.applied(member).equals(member))
+                .map(member -> new Known(moves.applied(member), MembershipState.KNOWN))
+                .toList();
+        if (moved.isEmpty() && !closed) {
+            moves.clear();
+            moves.save();
+        }
+        return moved.isEmpty() ? null : entry(moved);
     }
 
     /**
@@ -292,7 +329,7 @@ public final class MemberRegistry {
             if (isGone(id)) {
                 book.remove(id);
             } else if (hasAddress(now.member())) {
-                book.put(id, now.member().peerAddress());
+                book.put(id, moves.applied(now.member()).peerAddress());
             }
         }
         return changed;

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public final class Membership {
     // the ID of a member outside the Raft configuration to stay connected to; 0 for none
     private volatile long expected;
     private volatile Set<Long> joiningMembers = Set.of(); // joining members to stay connected to
+    private volatile Runnable changed = () -> {};
     private final boolean configured;
 
     public Membership(
@@ -83,6 +85,22 @@ public final class Membership {
                 : newest.members().contains(peer) || newest.oldMembers().contains(peer);
     }
 
+    /** Returns the voters of the newest configuration in the log: one list, or two in a joint configuration. */
+    public List<List<Long>> newestVoters() {
+        LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);
+        return (newest == null ? Stream.of(current) : Stream.of(newest.members(), newest.oldMembers()))
+                .filter(configuration -> !configuration.isEmpty())
+                .map(configuration -> configuration.listPeers().stream()
+                        .map(PeerIds::memberId)
+                        .toList())
+                .toList();
+    }
+
+    /** Sets the task that runs on the apply thread after the member list has changed. The task must not block. */
+    public void onChange(Runnable task) {
+        changed = task;
+    }
+
     /**
      * Keeps a connection to a member that is outside the Raft configuration while it is being added, promoted or
      * demoted. Pass 0 for none.
@@ -119,17 +137,13 @@ public final class Membership {
      * applied or not, as SOFAJRaft does for elections.
      */
     public boolean hasConnectedQuorum() {
-        LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);
-        return newest == null
-                ? hasConnectedQuorum(current)
-                : hasConnectedQuorum(newest.members()) && (!newest.joint() || hasConnectedQuorum(newest.oldMembers()));
+        List<List<Long>> configurations = newestVoters();
+        return !configurations.isEmpty() && configurations.stream().allMatch(this::hasConnectedQuorum);
     }
 
-    private boolean hasConnectedQuorum(Configuration configuration) {
-        List<PeerId> voters = configuration.listPeers();
+    private boolean hasConnectedQuorum(List<Long> voters) {
         long reached = voters.stream()
-                .mapToLong(PeerIds::memberId)
-                .filter(id -> id == selfId || isConnected(id))
+                .filter(id -> id == selfId || (transport != null && transport.isReachable(id)))
                 .count();
         return reached > voters.size() / 2;
     }
@@ -198,7 +212,7 @@ public final class Membership {
         for (long removed : registry.with(MembershipState.REMOVED)) {
             if (transport != null && !removedBefore.contains(removed)) {
                 // The removed member learns of its removal when it tries to reconnect.
-                transport.disconnectInbound(removed, "the member was removed from the cluster");
+                transport.disconnect(removed, "the member was removed from the cluster");
             }
         }
     }
@@ -209,6 +223,7 @@ public final class Membership {
         members = membersOf(configuration);
         connect();
         if (!members.equals(before)) {
+            changed.run();
             replica.membersChanged(members);
         }
     }

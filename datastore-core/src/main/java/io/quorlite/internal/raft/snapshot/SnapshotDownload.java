@@ -44,6 +44,15 @@ public final class SnapshotDownload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_MILLIS = 100;
+
+    /** The size of the chunks on a very slow link. */
+    private static final int CHUNK_BYTES_MIN = 16 << 10;
+
+    /** The time that one chunk should take, which is also the progress that a broken connection loses. */
+    private static final long CHUNK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int CHUNK_GROWTH_MAX = 4;
+
     /**
      * The pause after a failed snapshot download. Without it the leader would trigger a new download at once and flood
      * the log with failures, although a disk problem on either side takes longer to fix.
@@ -76,6 +85,7 @@ public final class SnapshotDownload {
     private volatile boolean otherSenderAvailable;
     private long progressNanos = System.nanoTime();
     private long receivedBytes;
+    private int chunkBytes = CHUNK_GROWTH_MAX * CHUNK_BYTES_MIN;
     private boolean hashesSupported = true;
 
     /**
@@ -205,15 +215,23 @@ public final class SnapshotDownload {
             int next = presentBlocks.get(block) ? presentBlocks.nextClearBit(block) : presentBlocks.nextSetBit(block);
             long until = next < 0 ? end : Math.min(end, offset + (long) next * BlockHashes.BLOCK_BYTES);
             if (!presentBlocks.get(block)) {
-                until = Math.min(until, at + SnapshotMessages.CHUNK_BYTES_MAX);
+                until = Math.min(until, at + chunkBytes);
+                long begunNanos = System.nanoTime();
                 if (!fetch(channel, snapshotId, at, (int) (until - at))) {
                     return false;
                 }
+                resizeChunks(System.nanoTime() - begunNanos);
             }
             at = until;
             context.staged().fetchedTo(at);
         }
         return true;
+    }
+
+    /** Adapts the chunk size to the link, given how long the last chunk took, including its retries. */
+    private void resizeChunks(long nanos) {
+        long fitting = chunkBytes * CHUNK_NANOS / Math.max(nanos, CHUNK_NANOS / CHUNK_GROWTH_MAX);
+        chunkBytes = (int) Math.max(CHUNK_BYTES_MIN, Math.min(SnapshotMessages.CHUNK_BYTES_MAX, fitting));
     }
 
     /**

@@ -1,11 +1,11 @@
 package io.quorlite.internal.raft.state;
 
+import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.jraft.PeerResponses;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.entity.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ public final class FollowerProgress {
     private static final long RESTART_MILLIS_MAX = 60_000;
 
     private final long selfId;
-    private final Node node;
+    private final EngineNode engine;
     private final Leadership leadership;
     private final @Nullable PeerTransport transport;
     private final PeerResponses responses;
@@ -31,13 +31,13 @@ public final class FollowerProgress {
 
     public FollowerProgress(
             long selfId,
-            Node node,
+            EngineNode engine,
             Leadership leadership,
             @Nullable PeerTransport transport,
             PeerResponses responses,
             Duration electionTimeout) {
         this.selfId = selfId;
-        this.node = node;
+        this.engine = engine;
         this.leadership = leadership;
         this.transport = transport;
         this.responses = responses;
@@ -52,17 +52,12 @@ public final class FollowerProgress {
             return all;
         }
         for (Member member : members) {
-            all.add(member.id() == selfId ? self() : other(member.id(), view.term()));
+            all.add(
+                    member.id() == selfId
+                            ? new MemberProgress(selfId, engine.lastIndex(), 0, false)
+                            : other(member.id(), view.term()));
         }
         return all;
-    }
-
-    private MemberProgress self() {
-        try {
-            return new MemberProgress(selfId, node.getLastLogIndex(), 0, false);
-        } catch (IllegalStateException e) {
-            return new MemberProgress(selfId, 0, 0, false); // SOFAJRaft throws this while it is shutting down
-        }
     }
 
     private MemberProgress other(long memberId, long term) {
@@ -109,7 +104,7 @@ public final class FollowerProgress {
     }
 
     private boolean isConnected(long memberId) {
-        return transport != null && transport.isConnected(memberId);
+        return transport != null && transport.isReachable(memberId);
     }
 
     /** Returns whether the member responded after the {@link System#nanoTime} value {@code nanos}. */

@@ -1,8 +1,8 @@
 package io.quorlite.internal.raft.state;
 
 /**
- * This member's view of the current leader and term. Written only by the apply thread, in log order; read by any
- * thread.
+ * This member's view of the current leader and term. Written by the apply thread, in log order, except for
+ * {@link #resign}; read by any thread.
  */
 public final class Leadership {
     /**
@@ -23,13 +23,33 @@ public final class Leadership {
 
     private final Listener listener;
     private volatile View view = NONE;
+    private volatile long resignedTerm;
 
     public Leadership(Listener listener) {
         this.listener = listener;
     }
 
     public View view() {
-        return view;
+        View now = view;
+        return now.leading() && now.term() <= resignedTerm ? new View(0, now.term(), false, false) : now;
+    }
+
+    /**
+     * Gives up the leadership of {@code term} at once, without waiting for SOFAJRaft or the apply thread, which may be
+     * blocked. The listener is called later, when SOFAJRaft steps down.
+     */
+    public void resign(long term) {
+        resignedTerm = term;
+    }
+
+    /** Returns the last term whose leadership this member gave up with {@link #resign}, or 0. */
+    public long resignedTerm() {
+        return resignedTerm;
+    }
+
+    /** Returns whether this member became a ready leader, even if it has since resigned. */
+    public boolean wasReady() {
+        return view.ready();
     }
 
     public void leading(long selfId, long term) {

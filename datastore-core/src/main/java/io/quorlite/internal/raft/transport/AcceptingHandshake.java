@@ -27,8 +27,10 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         /**
          * Creates the connection for a member whose handshake message is valid. The handshake then adds the connection
          * to the Netty pipeline.
+         *
+         * @param extended whether the member sent the status {@link Hello#EXTENDED}
          */
-        PeerConnection create(ChannelHandlerContext ctx, long fromMemberId);
+        PeerConnection create(ChannelHandlerContext ctx, long fromMemberId, boolean extended);
 
         void established(PeerConnection connection);
 
@@ -44,6 +46,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
     private final Admission admission;
     private final Owner owner;
     private boolean finished;
+    private long welcomed; // the member whose incarnation IDs are awaited; 0 before its first message
 
     AcceptingHandshake(PeerTransportConfig config, Admission admission, Owner owner) {
         this.config = config;
@@ -70,6 +73,8 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         PeerPort port = config.port();
         if (finished) {
             in.skipBytes(in.readableBytes());
+        } else if (welcomed != 0) {
+            compareIncarnations(ctx, in);
         } else if (!Hello.mayBegin(in) && port != null) {
             finished = true;
             owner.refused(ctx, null);
@@ -97,30 +102,46 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
             // Check the certificate before reading any data after the handshake message.
             problem = tls.refusal(PeerTls.certificate(ctx.pipeline()), hello.fromMemberId());
         }
-        ByteBuf reply = ctx.alloc().ioBuffer();
-        new Hello(
-                        Hello.VERSION,
-                        problem == null ? Hello.WELCOME : status,
-                        config.clusterId(),
-                        config.memberId(),
-                        hello.fromMemberId())
-                .write(reply);
+        boolean extended = hello.status() == Hello.EXTENDED;
         if (problem == null) {
-            finished = true;
-            PeerConnection connection = owner.create(ctx, hello.fromMemberId());
-            // Queue the response before the connection can write any frame.
-            ctx.writeAndFlush(reply);
-            ctx.pipeline().replace(this, "connection", connection);
-            owner.established(connection);
+            status = extended ? Hello.EXTENDED : Hello.WELCOME;
+        }
+        ByteBuf reply = ctx.alloc().ioBuffer();
+        new Hello(Hello.VERSION, status, config.clusterId(), config.memberId(), hello.fromMemberId()).write(reply);
+        if (problem == null && extended) {
+            welcomed = hello.fromMemberId();
+            ctx.writeAndFlush(Hello.writeBlock(reply, admission.incarnations()));
+        } else if (problem == null) {
+            ctx.writeAndFlush(reply); // before the connection can write any frame
+            establish(ctx, hello.fromMemberId(), false);
         } else {
             finished = true;
             byte[] text = problem.getBytes(StandardCharsets.UTF_8);
             byte[] reason = Arrays.copyOf(text, Math.min(text.length, Hello.REASON_BYTES_MAX));
-            reply.writeShort(reason.length).writeBytes(reason);
-            ctx.writeAndFlush(reply).addListener(ChannelFutureListener.CLOSE);
+            ctx.writeAndFlush(Hello.writeBlock(reply, reason)).addListener(ChannelFutureListener.CLOSE);
             owner.refused(
                     ctx, "rejected the handshake of member " + MemberIds.text(hello.fromMemberId()) + ": " + problem);
         }
+    }
+
+    private void compareIncarnations(ChannelHandlerContext ctx, ByteBuf in) {
+        byte[] incarnations = Hello.readBlock(in);
+        if (incarnations == null) {
+            return;
+        }
+        String conflict = admission.conflict(welcomed, incarnations, false);
+        if (conflict == null) {
+            establish(ctx, welcomed, true);
+        } else {
+            refuse(ctx, "rejected the handshake of member " + MemberIds.text(welcomed) + ": " + conflict);
+        }
+    }
+
+    private void establish(ChannelHandlerContext ctx, long memberId, boolean extended) {
+        finished = true;
+        PeerConnection connection = owner.create(ctx, memberId, extended);
+        ctx.pipeline().replace(this, "connection", connection);
+        owner.established(connection);
     }
 
     private @Nullable String problem(Hello hello) {

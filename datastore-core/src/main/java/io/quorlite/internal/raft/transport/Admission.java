@@ -1,5 +1,7 @@
 package io.quorlite.internal.raft.transport;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Decides which members may open a peer connection, in addition to the handshake's checks of IDs and certificates.
  * Thread-safe; must not block.
@@ -14,4 +16,19 @@ public interface Admission {
      * join.
      */
     boolean removed(long memberId);
+
+    /** Returns the encoded incarnation IDs that this member knows, for the handshake; at most 65,535 bytes. */
+    default byte[] incarnations() {
+        return new byte[0];
+    }
+
+    /**
+     * Compares a peer's {@link #incarnations} with this member's, and learns the new ones if there is no conflict.
+     *
+     * @param dialed whether this member opened the connection, so that the peer is known to be at the member's address
+     * @return why the two members must not exchange messages, or null if they may
+     */
+    default @Nullable String conflict(long memberId, byte[] incarnations, boolean dialed) {
+        return null;
+    }
 }

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * The client side of the peer handshake. Sends this member's {@link Hello} message, validates the response, and
@@ -19,21 +19,25 @@ import java.util.function.Supplier;
 final class DialingHandshake extends ByteToMessageDecoder {
     private final PeerTransportConfig config;
     private final long toMemberId;
-    private final Supplier<PeerConnection> connection;
+    private final Admission admission;
+    private final Function<Boolean, PeerConnection> connection;
     private final CompletableFuture<PeerConnection> outcome;
 
     /**
      * Creates the handshake for a connection to the member {@code toMemberId}.
      *
+     * @param connection creates the connection, given whether the peer sent the status {@link Hello#EXTENDED}
      * @param outcome completed on the event loop with the established connection or the failure
      */
     DialingHandshake(
             PeerTransportConfig config,
             long toMemberId,
-            Supplier<PeerConnection> connection,
+            Admission admission,
+            Function<Boolean, PeerConnection> connection,
             CompletableFuture<PeerConnection> outcome) {
         this.config = config;
         this.toMemberId = toMemberId;
+        this.admission = admission;
         this.connection = connection;
         this.outcome = outcome;
     }
@@ -41,7 +45,7 @@ final class DialingHandshake extends ByteToMessageDecoder {
     @Override
     public void channelActive(ChannelHandlerContext ctx) throws Exception {
         ByteBuf hello = ctx.alloc().ioBuffer(Hello.BYTES);
-        new Hello(Hello.VERSION, Hello.WELCOME, config.clusterId(), config.memberId(), toMemberId).write(hello);
+        new Hello(Hello.VERSION, Hello.EXTENDED, config.clusterId(), config.memberId(), toMemberId).write(hello);
         ctx.writeAndFlush(hello);
         ctx.executor()
                 .schedule(
@@ -70,14 +74,12 @@ final class DialingHandshake extends ByteToMessageDecoder {
             fail(ctx, new HandshakeException("the peer's certificate was rejected: " + problem));
             return;
         }
-        if (hello.status() != Hello.WELCOME) {
-            if (in.readableBytes() < 2 || in.readableBytes() < 2 + in.getUnsignedShort(in.readerIndex())) {
-                in.readerIndex(start);
-                return;
-            }
-            String reason = in.readCharSequence(
-                            Math.min(in.readUnsignedShort(), Hello.REASON_BYTES_MAX), StandardCharsets.UTF_8)
-                    .toString();
+        byte[] block = hello.status() == Hello.WELCOME ? new byte[0] : Hello.readBlock(in);
+        if (block == null) {
+            in.readerIndex(start);
+        } else if (hello.status() != Hello.WELCOME && hello.status() != Hello.EXTENDED) {
+            String reason =
+                    new String(block, 0, Math.min(block.length, Hello.REASON_BYTES_MAX), StandardCharsets.UTF_8);
             in.skipBytes(in.readableBytes());
             fail(ctx, refusal(hello, reason));
         } else if (hello.version() != Hello.VERSION) {
@@ -93,10 +95,23 @@ final class DialingHandshake extends ByteToMessageDecoder {
                     new HandshakeException("unexpected member ID in the handshake: the peer is member "
                             + MemberIds.text(hello.fromMemberId())));
         } else if (!outcome.isDone()) {
-            PeerConnection established = connection.get();
-            ctx.pipeline().replace(this, "connection", established);
-            outcome.complete(established);
+            establish(ctx, hello.status() == Hello.EXTENDED, block);
         }
+    }
+
+    private void establish(ChannelHandlerContext ctx, boolean extended, byte[] incarnations) {
+        if (extended) {
+            // Send them even after a conflict, so that the peer finds and reports the same conflict.
+            ctx.writeAndFlush(Hello.writeBlock(ctx.alloc().ioBuffer(), admission.incarnations()));
+            String conflict = admission.conflict(toMemberId, incarnations, true);
+            if (conflict != null) {
+                fail(ctx, new HandshakeException(conflict));
+                return;
+            }
+        }
+        PeerConnection established = connection.apply(extended);
+        ctx.pipeline().replace(this, "connection", established);
+        outcome.complete(established);
     }
 
     /**

@@ -10,6 +10,11 @@ public interface FrameBody {
     /** Writes exactly {@link #bytes()} bytes. */
     void write(ByteBuf out);
 
+    /** Returns whether the request may overtake waiting bulk data. An urgent payload must be short. */
+    default boolean isUrgent() {
+        return false;
+    }
+
     /** Creates the payload of an error response from a {@code FAILURE_} constant of {@link Frame} and a message. */
     static FrameBody failure(int failure, String message) {
         byte[] text = message.getBytes(StandardCharsets.UTF_8);

@@ -1,12 +1,15 @@
 package io.quorlite.internal.raft.transport;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The handshake message: the first message in each direction of a peer connection. Its fixed part must keep this layout
  * in all future protocol versions.
  *
- * @param status {@link #WELCOME}, {@link #REFUSED} or {@link #REMOVED}; only the accepting side sends the last two
+ * @param status {@link #WELCOME}, {@link #EXTENDED}, {@link #REFUSED} or {@link #REMOVED}; only the accepting side sends
+ *     the last two
  */
 record Hello(int version, int status, long clusterId, long fromMemberId, long toMemberId) {
     static final int BYTES = 32;
@@ -15,6 +18,13 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
     static final int WELCOME = 0;
     static final int REFUSED = 1;
     static final int REMOVED = 2;
+
+    /**
+     * The status of a member that exchanges incarnation IDs and reassembles fragments. Release 0.3 ignores the dialing
+     * side's status, and responds with {@link #WELCOME}.
+     */
+    static final int EXTENDED = 3;
+
     static final int REASON_BYTES_MAX = 1024;
 
     void write(ByteBuf out) {
@@ -37,5 +47,19 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
             }
         }
         return true;
+    }
+
+    /** Writes a block: a length of two bytes, and that many bytes. */
+    static ByteBuf writeBlock(ByteBuf out, byte[] block) {
+        return out.writeShort(block.length).writeBytes(block);
+    }
+
+    /** Reads a block, or returns null and reads nothing if the block has not arrived completely. */
+    static byte @Nullable [] readBlock(ByteBuf in) {
+        if (in.readableBytes() < Short.BYTES
+                || in.readableBytes() < Short.BYTES + in.getUnsignedShort(in.readerIndex())) {
+            return null;
+        }
+        return ByteBufUtil.getBytes(in.readSlice(in.readUnsignedShort()));
     }
 }

@@ -126,8 +126,9 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
     }
 
     @Override
-    public PeerConnection create(ChannelHandlerContext ctx, long fromMemberId) {
-        return new PeerConnection(fromMemberId, false, ctx.channel(), config, sinks, this, traffic.apply(fromMemberId));
+    public PeerConnection create(ChannelHandlerContext ctx, long fromMemberId, boolean extended) {
+        return new PeerConnection(
+                fromMemberId, false, extended, ctx.channel(), config, sinks, this, traffic.apply(fromMemberId));
     }
 
     @Override
@@ -196,8 +197,8 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
         return connections.values();
     }
 
-    boolean isPresent(long memberId) {
-        return connections.containsKey(memberId);
+    @Nullable PeerConnection connection(long memberId) {
+        return connections.get(memberId);
     }
 
     void close() {

@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.quorlite.replication.PeerAddress;
@@ -37,6 +38,9 @@ final class OutboundPeer implements PeerConnection.Owner {
      */
     private static final int SHORT_CONNECTIONS_LOGGED = 5;
 
+    /** How often the connect timeout doubles, so that a link with a long round trip can connect at all. */
+    private static final int TIMEOUT_DOUBLINGS_MAX = 2;
+
     private enum State {
         IDLE,
         DIALING,
@@ -51,7 +55,8 @@ final class OutboundPeer implements PeerConnection.Owner {
     private final PeerEventLoops loops;
     private final EventLoop loop;
     private final RequestSinks sinks;
-    private final Executor resolver;
+    private final Admission admission;
+    private final HostLookup lookup;
     private final PeerEvents events;
     private final PeerTraffic traffic;
     private final String name;
@@ -62,6 +67,7 @@ final class OutboundPeer implements PeerConnection.Owner {
     private final AtomicBoolean wakeScheduled = new AtomicBoolean();
 
     private int delayMillis;
+    private int timeouts; // how often the connect timeout has been doubled
     private int shortConnections;
     private long connectedAtNanos;
     private boolean reportedDown;
@@ -74,6 +80,7 @@ final class OutboundPeer implements PeerConnection.Owner {
             AddressBook book,
             PeerEventLoops loops,
             RequestSinks sinks,
+            Admission admission,
             Executor resolver,
             PeerEvents events,
             PeerTraffic traffic) {
@@ -83,7 +90,8 @@ final class OutboundPeer implements PeerConnection.Owner {
         this.loops = loops;
         this.loop = loops.group().next();
         this.sinks = sinks;
-        this.resolver = resolver;
+        this.admission = admission;
+        this.lookup = new HostLookup(loop, resolver, InetAddress::getByName);
         this.events = events;
         this.traffic = traffic;
         this.name = MemberIds.text(memberId);
@@ -152,22 +160,13 @@ final class OutboundPeer implements PeerConnection.Owner {
             failed("unknown", new IOException("the peer's address is unknown"));
             return;
         }
-        // A DNS lookup may block for seconds, so it must not run on the event loop that serves all peers.
-        try {
-            resolver.execute(() -> {
-                try {
-                    InetSocketAddress resolved =
-                            new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
-                    execute(() -> connect(address, resolved));
-                } catch (IOException e) {
-                    execute(() -> failed(
-                            address.toString(),
-                            new IOException("cannot resolve the peer's host name: " + e.getMessage(), e)));
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            failed(address.toString(), e);
-        }
+        lookup.resolve(address.host()).whenComplete((host, problem) -> {
+            if (problem == null) {
+                connect(address, new InetSocketAddress(host, address.port()));
+            } else {
+                failed(address.toString(), problem);
+            }
+        });
     }
 
     private void connect(PeerAddress address, InetSocketAddress resolved) {
@@ -180,7 +179,7 @@ final class OutboundPeer implements PeerConnection.Owner {
                 .channel(loops.clientChannel())
                 .option(ChannelOption.ALLOCATOR, loops.buffers().allocator())
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, config.connectTimeoutMillis())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, config.connectTimeoutMillis() << timeouts)
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
@@ -195,8 +194,16 @@ final class OutboundPeer implements PeerConnection.Owner {
                                 .addLast(new DialingHandshake(
                                         config,
                                         memberId,
-                                        () -> new PeerConnection(
-                                                memberId, true, channel, config, sinks, OutboundPeer.this, traffic),
+                                        admission,
+                                        extended -> new PeerConnection(
+                                                memberId,
+                                                true,
+                                                extended,
+                                                channel,
+                                                config,
+                                                sinks,
+                                                OutboundPeer.this,
+                                                traffic),
                                         outcome));
                     }
 
@@ -244,6 +251,7 @@ final class OutboundPeer implements PeerConnection.Owner {
             return;
         }
         traffic.failed();
+        timeouts = problem instanceof ConnectTimeoutException ? Math.min(timeouts + 1, TIMEOUT_DOUBLINGS_MAX) : 0;
         String self = MemberIds.text(config.memberId());
         if (problem instanceof HandshakeException || PeerTls.isTlsProblem(problem)) {
             String reason = PeerTls.describe(problem);

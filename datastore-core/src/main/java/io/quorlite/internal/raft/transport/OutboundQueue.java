@@ -4,6 +4,9 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The frames waiting to be written to a connection, limited in bytes. Any thread may add frames; the event loop writes
- * all queued frames and flushes once.
+ * them and flushes once. Urgent frames are written at once. Bulk frames are written in order as the {@link SendWindow}
+ * allows, in fragments if necessary.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class OutboundQueue {
@@ -26,8 +30,9 @@ final class OutboundQueue {
 
     private final Channel channel;
     private final long bytesMax;
-    private final Consumer<PendingCall> written;
-    private final Consumer<PendingCall> neverWritten;
+    private final PendingCalls calls;
+    private final @Nullable SendWindow window;
+    private final Queue<Entry> bulk = new ArrayDeque<>(); // event loop only
     private final Queue<Entry> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong bytes = new AtomicLong();
     private long flushedBytes; // event loop only
@@ -36,14 +41,14 @@ final class OutboundQueue {
     /**
      * Creates the send queue of one connection.
      *
-     * @param written called on the event loop just before a request's frame is written to the socket
-     * @param neverWritten called for a request whose frame is dropped because the connection is closed
+     * @param window paces the bulk frames; null if the peer cannot reassemble fragments, so that all frames are written
+     *     at once
      */
-    OutboundQueue(Channel channel, long bytesMax, Consumer<PendingCall> written, Consumer<PendingCall> neverWritten) {
+    OutboundQueue(Channel channel, long bytesMax, PendingCalls calls, @Nullable SendWindow window) {
         this.channel = channel;
         this.bytesMax = bytesMax;
-        this.written = written;
-        this.neverWritten = neverWritten;
+        this.calls = calls;
+        this.window = window;
     }
 
     /** Reserves queue capacity for a frame before it is serialised. Returns false if the queue is full. */
@@ -73,8 +78,8 @@ final class OutboundQueue {
     }
 
     /** Adds a frame whose capacity has been reserved, and takes ownership of the buffer. */
-    void add(ByteBuf frame, @Nullable PendingCall call) {
-        queue.add(new Entry(frame, frame.readableBytes(), call));
+    void add(ByteBuf frame, boolean urgent, @Nullable PendingCall call) {
+        queue.add(new Entry(frame, urgent, call));
         if (drainScheduled.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(this::drain);
@@ -89,49 +94,119 @@ final class OutboundQueue {
         return flushedBytes;
     }
 
-    /** Writes the queued frames, or drops them if the channel is closed. Event loop only. */
-    private void drain() {
+    /** Writes the queued frames as far as the window allows, or drops them if the channel is closed. Event loop only. */
+    void drain() {
         drainScheduled.set(false); // before reading the queue, so that any later add schedules another drain
-        boolean wrote = false;
+        if (!channel.isActive()) {
+            for (Entry entry = bulk.poll(); entry != null; entry = bulk.poll()) {
+                drop(entry, calls::neverWritten);
+            }
+            discard();
+            return;
+        }
+        writeBulk();
         for (Entry entry = queue.poll(); entry != null; entry = queue.poll()) {
-            if (!channel.isActive()) {
-                abandon(entry);
+            if (entry.urgent || window == null) {
+                writeRest(entry);
+            } else {
+                bulk.add(entry);
+                writeBulk();
+            }
+        }
+        channel.flush();
+    }
+
+    /** Returns whether bulk frames are waiting for the window. Event loop only. */
+    boolean isBacklogged() {
+        return !bulk.isEmpty();
+    }
+
+    /** Drops the waiting requests that their callers no longer want sent. Event loop only. */
+    void dropObsolete() {
+        long now = System.nanoTime();
+        List<Entry> obsolete = new ArrayList<>();
+        bulk.removeIf(entry -> entry.isObsolete(now) && obsolete.add(entry));
+        obsolete.forEach(entry -> drop(entry, calls::dropped));
+    }
+
+    private void writeBulk() {
+        if (window == null || bulk.isEmpty()) {
+            return;
+        }
+        long now = System.nanoTime();
+        for (Entry entry = bulk.peek(); entry != null; entry = bulk.peek()) {
+            if (entry.isObsolete(now)) {
+                drop(bulk.remove(), calls::dropped);
                 continue;
             }
-            if (entry.call != null) {
-                written.accept(entry.call);
+            int count = window.allowance(entry.frame.readableBytes(), now);
+            if (count > 0) {
+                writePart(entry, count, window.sent(count));
             }
-            channel.write(entry.frame).addListener(entry);
-            wrote = true;
+            long marker = window.nextMarker(now);
+            if (marker != 0) {
+                channel.write(Frame.allocate(channel.alloc(), PeerKinds.CONTROL, 0, marker, 0));
+            }
+            if (count == 0) {
+                return;
+            }
         }
-        if (wrote) {
-            channel.flush();
+    }
+
+    /** Writes the next {@code count} bytes of the first bulk frame, which end at {@code position} in the window. */
+    private void writePart(Entry entry, int count, long position) {
+        if (count < entry.size) {
+            channel.write(Frame.fragmentHeader(channel.alloc(), count));
         }
+        if (count < entry.frame.readableBytes()) {
+            channel.write(entry.frame.readRetainedSlice(count));
+            return;
+        }
+        if (entry.call != null) {
+            entry.call.position = position;
+        }
+        writeRest(bulk.remove());
+    }
+
+    private void writeRest(Entry entry) {
+        if (entry.call != null) {
+            calls.written(entry.call);
+        }
+        channel.write(entry.frame).addListener(entry);
     }
 
     private void discard() {
         for (Entry entry = queue.poll(); entry != null; entry = queue.poll()) {
-            abandon(entry);
+            drop(entry, calls::neverWritten);
         }
     }
 
-    private void abandon(Entry entry) {
+    private void drop(Entry entry, Consumer<PendingCall> fail) {
         entry.frame.release();
         release(entry.size);
         if (entry.call != null) {
-            neverWritten.accept(entry.call);
+            fail.accept(entry.call);
         }
     }
 
     private final class Entry implements ChannelFutureListener {
         final ByteBuf frame;
         final int size;
+        final boolean urgent;
         final @Nullable PendingCall call;
 
-        Entry(ByteBuf frame, int size, @Nullable PendingCall call) {
+        Entry(ByteBuf frame, boolean urgent, @Nullable PendingCall call) {
             this.frame = frame;
-            this.size = size;
+            this.size = frame.readableBytes();
+            this.urgent = urgent;
             this.call = call;
+        }
+
+        /** Returns whether the frame is a request that need not be sent. A frame that was begun must be finished. */
+        boolean isObsolete(long nowNanos) {
+            return call != null
+                    && frame.readableBytes() == size
+                    && call.listener.isObsolete(nowNanos - call.queuedNanos > call.timeoutNanos);
         }
 
         @Override

@@ -4,16 +4,10 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
-import io.grpc.netty.shaded.io.netty.util.collection.LongObjectHashMap;
-import io.grpc.netty.shaded.io.netty.util.collection.LongObjectMap;
 import io.quorlite.internal.raft.transport.PeerUnavailableException.Reason;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,12 +22,9 @@ import org.slf4j.LoggerFactory;
 final class PeerConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
-    /** The minimum delay between scans for timed-out calls. A call may fail this much after its deadline. */
-    private static final long EXPIRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
     private static final long PING = 0;
 
-    /** The size up to which a response may be queued even if the send queue has reached its normal limit. */
+    /** The size up to which a response is urgent, and may be queued even if the send queue is full. */
     private static final int SHORT_REPLY_BYTES = 1 << 10;
 
     private static final int SILENT_TICKS_OUTBOUND = 3;
@@ -69,14 +60,15 @@ final class PeerConnection extends ByteToMessageDecoder {
     private final OutboundQueue queue;
     private final @Nullable X509Certificate certificate;
     private final AtomicLong nextRequestId = new AtomicLong(1); // shared by all callers
-    private final AtomicInteger outstandingCalls = new AtomicInteger(); // shared by all callers
+    private final PendingCalls calls;
     private volatile @Nullable String closeReason;
     private volatile boolean used;
+    private volatile long receivedNanos = System.nanoTime();
 
     private final PeerKeepAlive keepAlive;
-    private final LongObjectMap<PendingCall> pending = new LongObjectHashMap<>();
-    private @Nullable Future<?> expiry;
-    private long expiryNanos; // when the next scan for timed-out calls is due
+    private final SendWindow window = new SendWindow();
+    private @Nullable ByteBuf assembly; // the fragments of the frame that is being received
+    private long fragmentNanos; // when the last fragment arrived
     private int unusedTicks;
     private int ticksSincePing = TICKS_BETWEEN_PINGS;
     private long pingedNanos;
@@ -85,9 +77,11 @@ final class PeerConnection extends ByteToMessageDecoder {
     private long reportedReceivedBytes;
     private long reportedSentBytes;
 
+    /** @param fragments whether the peer can reassemble fragments; release 0.3 cannot */
     PeerConnection(
             long memberId,
             boolean outbound,
+            boolean fragments,
             Channel channel,
             PeerTransportConfig config,
             RequestSinks sinks,
@@ -102,7 +96,8 @@ final class PeerConnection extends ByteToMessageDecoder {
         this.traffic = traffic;
         this.certificate = PeerTls.certificate(channel.pipeline());
         this.keepAlive = new PeerKeepAlive(channel, outbound, outbound ? SILENT_TICKS_OUTBOUND : SILENT_TICKS_INBOUND);
-        this.queue = new OutboundQueue(channel, config.outboundBytesMax(), this::written, this::neverWritten);
+        this.calls = new PendingCalls(memberId, channel.eventLoop(), config.pendingCallsMax());
+        this.queue = new OutboundQueue(channel, config.outboundBytesMax(), calls, fragments ? window : null);
     }
 
     long memberId() {
@@ -114,6 +109,11 @@ final class PeerConnection extends ByteToMessageDecoder {
         return certificate;
     }
 
+    /** Returns whether the peer has sent data within the silence timeout. May be called from any thread. */
+    boolean isResponsive() {
+        return System.nanoTime() - receivedNanos < TimeUnit.MILLISECONDS.toNanos(config.silenceTimeoutMillis());
+    }
+
     /** Sends a request. The payload is serialised before this method returns. */
     void call(int kind, FrameBody body, long timeoutNanos, ReplyListener listener) {
         used = true;
@@ -122,13 +122,13 @@ final class PeerConnection extends ByteToMessageDecoder {
             listener.failed(tooLarge(frameBytes));
             return;
         }
-        if (outstandingCalls.incrementAndGet() > config.pendingCallsMax()) {
-            outstandingCalls.decrementAndGet();
+        if (!calls.reserve()) {
             listener.failed(overloaded("too many requests are awaiting a response from member "));
             return;
         }
-        if (!queue.reserve(frameBytes)) {
-            outstandingCalls.decrementAndGet();
+        boolean urgent = PeerKinds.isUrgent(kind) || body.isUrgent();
+        if (!reserve(frameBytes, urgent)) {
+            calls.release();
             listener.failed(overloaded("the send queue is full for member "));
             return;
         }
@@ -137,20 +137,25 @@ final class PeerConnection extends ByteToMessageDecoder {
         try {
             frame = encode(kind, 0, requestId, body, frameBytes);
         } catch (RuntimeException e) {
-            outstandingCalls.decrementAndGet();
+            calls.release();
             throw e;
         }
-        queue.add(frame, new PendingCall(requestId, kind, System.nanoTime() + timeoutNanos, listener));
+        queue.add(frame, urgent, new PendingCall(requestId, kind, timeoutNanos, listener));
+    }
+
+    private boolean reserve(int frameBytes, boolean urgent) {
+        return urgent ? queue.reserveShort(frameBytes) : queue.reserve(frameBytes);
     }
 
     /** Sends a one-way message. Returns false if it was dropped. */
     boolean send(int kind, FrameBody body) {
         used = true;
         int frameBytes = Frame.HEADER_BYTES + body.bytes();
-        if (frameBytes > config.frameBytesMax() || frameBytes < 0 || !queue.reserve(frameBytes)) {
+        boolean urgent = PeerKinds.isUrgent(kind) || body.isUrgent();
+        if (frameBytes > config.frameBytesMax() || frameBytes < 0 || !reserve(frameBytes, urgent)) {
             return false;
         }
-        queue.add(encode(kind, Frame.ONE_WAY, 0, body, frameBytes), null);
+        queue.add(encode(kind, Frame.ONE_WAY, 0, body, frameBytes), urgent, null);
         return true;
     }
 
@@ -162,8 +167,8 @@ final class PeerConnection extends ByteToMessageDecoder {
         int frameBytes = Frame.HEADER_BYTES + body.bytes();
         if (frameBytes > config.frameBytesMax() || frameBytes < 0) {
             replyWithError(kind, requestId, "the response exceeds the maximum frame size");
-        } else if (queue.reserve(frameBytes) || (frameBytes <= SHORT_REPLY_BYTES && queue.reserveShort(frameBytes))) {
-            queue.add(encode(kind, flags, requestId, body, frameBytes), null);
+        } else if (reserve(frameBytes, frameBytes <= SHORT_REPLY_BYTES)) {
+            queue.add(encode(kind, flags, requestId, body, frameBytes), frameBytes <= SHORT_REPLY_BYTES, null);
         } else if (frameBytes > SHORT_REPLY_BYTES) {
             replyWithError(kind, requestId, "the response was dropped because the send queue is full");
         } else {
@@ -210,6 +215,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
         keepAlive.received();
+        receivedNanos = System.nanoTime();
         super.channelRead(ctx, message);
     }
 
@@ -219,7 +225,7 @@ final class PeerConnection extends ByteToMessageDecoder {
             return;
         }
         int length = in.getInt(in.readerIndex());
-        if (length < Frame.HEADER_BYTES - Frame.LENGTH_BYTES || length > config.frameBytesMax() - Frame.LENGTH_BYTES) {
+        if (!Frame.isValidLength(length, config.frameBytesMax())) {
             in.skipBytes(in.readableBytes());
             close("the peer sent a frame with the invalid length " + length);
             return;
@@ -227,11 +233,49 @@ final class PeerConnection extends ByteToMessageDecoder {
         if (in.readableBytes() < Frame.LENGTH_BYTES + length) {
             return;
         }
-        receivedBytes += Frame.LENGTH_BYTES + length;
-        ByteBuf frame = in.skipBytes(Frame.LENGTH_BYTES).readSlice(length);
-        if (channel.isActive()) {
-            dispatch(frame.readUnsignedByte(), frame.readUnsignedByte(), frame.readLong(), frame);
+        ByteBuf frame = in.readSlice(Frame.LENGTH_BYTES + length);
+        if (!channel.isActive()) {
+            return;
         }
+        if ((Frame.flags(frame) & Frame.FRAGMENT) != 0) {
+            assemble(frame.skipBytes(Frame.HEADER_BYTES));
+        } else {
+            dispatch(frame);
+        }
+    }
+
+    /** Adds a fragment to the frame that is being received, and dispatches that frame once it is complete. */
+    private void assemble(ByteBuf fragment) {
+        ByteBuf frame = assembly;
+        if (frame == null) {
+            int length = fragment.readableBytes() < Frame.HEADER_BYTES ? 0 : fragment.getInt(fragment.readerIndex());
+            if (!Frame.isValidLength(length, config.frameBytesMax())) {
+                close("the peer sent a fragment of a frame with the invalid length " + length);
+                return;
+            }
+            frame = channel.alloc().ioBuffer(Frame.LENGTH_BYTES + length, Frame.LENGTH_BYTES + length);
+            assembly = frame;
+        } else if ((Frame.flags(frame) & Frame.REPLY) != 0) {
+            calls.pause(receivedNanos - fragmentNanos);
+        }
+        fragmentNanos = receivedNanos;
+        traffic.transferred(fragmentNanos);
+        if (fragment.readableBytes() > frame.writableBytes()) {
+            close("the peer sent a fragment that extends beyond its frame");
+        } else if (!frame.writeBytes(fragment).isWritable()) {
+            assembly = null;
+            try {
+                dispatch(frame);
+            } finally {
+                frame.release();
+            }
+        }
+    }
+
+    private void dispatch(ByteBuf frame) {
+        receivedBytes += frame.readableBytes();
+        frame.skipBytes(Frame.LENGTH_BYTES);
+        dispatch(frame.readUnsignedByte(), frame.readUnsignedByte(), frame.readLong(), frame);
     }
 
     private void dispatch(int kind, int flags, long requestId, ByteBuf payload) {
@@ -245,90 +289,25 @@ final class PeerConnection extends ByteToMessageDecoder {
     }
 
     private void handleResponse(int kind, int flags, long requestId, ByteBuf payload) {
-        if (kind == PeerKinds.CONTROL) {
-            if (pinged) {
-                pinged = false;
-                traffic.addRoundTrip(System.nanoTime() - pingedNanos);
-            }
-            return;
-        }
-        PendingCall call = pending.remove(requestId);
-        if (call == null) {
-            return; // the call has already timed out
-        }
-        outstandingCalls.decrementAndGet();
-        if ((flags & Frame.FAILURE) != 0) {
-            fail(call, failureOf(payload));
-        } else {
-            notifySafely(() -> call.listener().replied(payload));
+        if (kind != PeerKinds.CONTROL) {
+            PendingCall call = calls.complete(requestId, (flags & Frame.FAILURE) != 0, payload);
+            window.received(call == null ? 0 : call.position);
+        } else if (requestId != PING) {
+            window.echoed(requestId, System.nanoTime());
+            traffic.transferred(receivedNanos);
+        } else if (pinged) {
+            pinged = false;
+            long nanos = System.nanoTime() - pingedNanos;
+            traffic.addRoundTrip(nanos);
+            window.roundTrip(nanos);
         }
     }
 
-    private PeerUnavailableException failureOf(ByteBuf payload) {
-        int failure = payload.isReadable() ? payload.readUnsignedByte() : Frame.FAILURE_FAILED;
-        String message = MemberIds.text(memberId) + ": " + payload.toString(StandardCharsets.UTF_8);
-        return switch (failure) {
-            case Frame.FAILURE_UNHANDLED -> new PeerUnavailableException(Reason.UNHANDLED, message);
-            case Frame.FAILURE_OVERLOADED -> new PeerUnavailableException(Reason.OVERLOADED, message);
-            default -> new PeerUnavailableException(Reason.FAILED, message);
-        };
-    }
-
-    private void written(PendingCall call) {
-        pending.put(call.requestId(), call);
-        scheduleExpiry(call.deadlineNanos());
-    }
-
-    private void neverWritten(PendingCall call) {
-        outstandingCalls.decrementAndGet();
-        fail(
-                call,
-                new PeerUnavailableException(
-                        Reason.NOT_CONNECTED,
-                        "the connection to " + MemberIds.text(memberId) + " was closed before the request was sent"));
-    }
-
-    /**
-     * Schedules a scan for timed-out calls at {@code deadlineNanos}, unless an earlier one is scheduled. One timer for
-     * the earliest deadline avoids waking an idle member for calls that completed long ago.
-     */
-    private void scheduleExpiry(long deadlineNanos) {
-        if (expiry != null) {
-            if (expiryNanos - deadlineNanos <= 0) {
-                return;
-            }
-            expiry.cancel(false);
-        }
-        long delayNanos = Math.max(EXPIRY_NANOS, deadlineNanos - System.nanoTime());
-        expiryNanos = deadlineNanos;
-        expiry = channel.eventLoop().schedule(this::expire, delayNanos, TimeUnit.NANOSECONDS);
-    }
-
-    private void expire() {
-        expiry = null;
-        long now = System.nanoTime();
-        long leftNanos = Long.MAX_VALUE;
-        List<PendingCall> expired = new ArrayList<>();
-        for (PendingCall call : pending.values()) {
-            long left = call.deadlineNanos() - now;
-            if (left <= 0) {
-                expired.add(call);
-            } else {
-                leftNanos = Math.min(leftNanos, left);
-            }
-        }
-        for (PendingCall call : expired) {
-            pending.remove(call.requestId());
-            outstandingCalls.decrementAndGet();
-            fail(
-                    call,
-                    new PeerUnavailableException(
-                            Reason.TIMEOUT,
-                            "a request to member " + MemberIds.text(memberId) + " timed out (request kind "
-                                    + call.kind() + ")"));
-        }
-        if (leftNanos != Long.MAX_VALUE) {
-            scheduleExpiry(now + leftNanos);
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        super.channelReadComplete(ctx);
+        if (queue.isBacklogged()) {
+            queue.drain(); // a response may have opened the window
         }
     }
 
@@ -357,6 +336,7 @@ final class PeerConnection extends ByteToMessageDecoder {
             }
         }
         reportTraffic();
+        queue.dropObsolete();
         unusedTicks = used || owner.kept() ? 0 : unusedTicks + 1;
         used = false;
         if (unusedTicks > UNUSED_TICKS) {
@@ -387,40 +367,19 @@ final class PeerConnection extends ByteToMessageDecoder {
         super.channelInactive(ctx);
         reportTraffic();
         String reason = closeReason == null ? "the peer closed the connection" : closeReason;
-        List<PendingCall> lost = new ArrayList<>(pending.values());
-        pending.clear();
-        if (expiry != null) {
-            expiry.cancel(false); // the task would retain this connection until its deadline
-            expiry = null;
-        }
         // Notify the owner first, so that a caller that retries a failed call does not get this connection again.
         owner.closed(this, reason);
-        for (PendingCall call : lost) {
-            outstandingCalls.decrementAndGet();
-            fail(
-                    call,
-                    new PeerUnavailableException(
-                            Reason.CONNECTION_LOST,
-                            "the connection to " + MemberIds.text(memberId) + " was lost before the response arrived"));
+        calls.connectionLost();
+        queue.drain();
+        if (assembly != null) {
+            assembly.release();
+            assembly = null;
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         close(String.valueOf(cause.getMessage()));
-    }
-
-    private void fail(PendingCall call, PeerUnavailableException failure) {
-        notifySafely(() -> call.listener().failed(failure));
-    }
-
-    /** Runs a listener callback. An exception from it must not affect other calls or the connection. */
-    private static void notifySafely(Runnable notification) {
-        try {
-            notification.run();
-        } catch (RuntimeException e) {
-            LOG.error("the callback of a peer request failed", e);
-        }
     }
 
     private PeerUnavailableException tooLarge(int frameBytes) {

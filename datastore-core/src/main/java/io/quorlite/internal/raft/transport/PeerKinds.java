@@ -2,7 +2,7 @@ package io.quorlite.internal.raft.transport;
 
 /** The request type numbers (kinds) of the protocol between members. A number must never change its meaning. */
 public final class PeerKinds {
-    /** The request type of the transport's own keep-alive pings. */
+    /** The request type of the transport's own frames: pings, markers and fragments. */
     static final int CONTROL = 0;
 
     /** The lowest request type number reserved for SOFAJRaft's RPCs, such as AppendEntries. */
@@ -26,8 +26,19 @@ public final class PeerKinds {
     /** The request type with which a member announces its address on each new connection. */
     public static final int ANNOUNCE_ADDRESS = 64;
 
+    /** The request type with which two members exchange the incarnation IDs that they know. */
+    public static final int INCARNATIONS = 65;
+
+    /** The request type with which a stalled leader queries the condition of another voter. */
+    public static final int CONDITION = 66;
+
     /** The exclusive upper bound of request type numbers, which are sent as one byte. */
     public static final int LIMIT = 256;
 
     private PeerKinds() {}
+
+    /** Returns whether all requests of this kind may overtake waiting bulk data. */
+    static boolean isUrgent(int kind) {
+        return kind == BARRIER || kind == INCARNATIONS || kind == CONDITION;
+    }
 }

@@ -10,11 +10,16 @@ final class PeerTraffic {
     private static final long ROUND_TRIP_NANOS_MIN = TimeUnit.MICROSECONDS.toNanos(100);
     private static final int ROUND_TRIP_BOUNDS = 16;
 
+    /** The longest time between two signs of progress for which a transfer counts as still running. */
+    private static final long TRANSFER_GAP_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
     private final long memberId;
     private final LongAdder sentBytes = new LongAdder();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder failures = new LongAdder();
     private final Histogram roundTrips = Histogram.doubling(ROUND_TRIP_NANOS_MIN, ROUND_TRIP_BOUNDS);
+
+    private volatile long transferNanos = System.nanoTime() - TRANSFER_GAP_NANOS_MAX;
 
     PeerTraffic(long memberId) {
         this.memberId = memberId;
@@ -23,6 +28,15 @@ final class PeerTraffic {
     void addBytes(long sent, long received) {
         sentBytes.add(sent);
         receivedBytes.add(received);
+    }
+
+    /** Records that a part of a large amount of data has crossed the link, in either direction. */
+    void transferred(long nowNanos) {
+        transferNanos = nowNanos;
+    }
+
+    boolean isTransferring() {
+        return System.nanoTime() - transferNanos < TRANSFER_GAP_NANOS_MAX;
     }
 
     void failed() {

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,7 +30,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries requests and responses between members. Thread-safe; only {@link #start} and {@link #close} block.
  *
- * <p>Requests that one thread sends to one member arrive in order. Nothing is resent: if a connection breaks,
+ * <p>A request uses the connection that this member dialed or, without one, the connection that the peer dialed. Two
+ * members can therefore work together if only one of them can reach the other's port.
+ *
+ * <p>Requests that one thread sends on one connection arrive in order, except that urgent ones may overtake others
+ * ({@link FrameBody#isUrgent}). Nothing is resent: if a connection breaks,
  * {@link PeerUnavailableException#kind} tells whether the request may have been handled. Only simulations extend this
  * class.
  */
@@ -47,12 +52,13 @@ public class PeerTransport implements AutoCloseable {
 
     private final PeerTransportConfig config;
     private final AddressBook book;
+    private final Admission admission;
     private final RequestSinks sinks = new RequestSinks();
     private final Map<Long, OutboundPeer> peers = new ConcurrentHashMap<>();
     private final Map<Long, PeerTraffic> traffic = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final ThreadPoolExecutor eventThread;
-    private final ThreadPoolExecutor resolverThread;
+    private final ThreadPoolExecutor resolverThreads;
     private final PeerEvents events;
     private final PeerEventLoops loops;
     private final EventExecutor eventLoop;
@@ -66,9 +72,16 @@ public class PeerTransport implements AutoCloseable {
     public PeerTransport(PeerTransportConfig config, AddressBook book, Admission admission) {
         this.config = config;
         this.book = book;
+        this.admission = admission;
         String name = MemberIds.text(config.memberId());
         this.eventThread = thread("peer-events-" + name);
-        this.resolverThread = thread("peer-resolver-" + name);
+        this.resolverThreads = new ThreadPoolExecutor( // each peer runs one lookup at a time
+                0,
+                COUNTED_MAX,
+                IDLE_THREAD_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                DaemonThreads.named("peer-resolver-" + name));
         this.events = new PeerEvents(eventThread);
         this.loops = PeerEventLoops.start(config.ioThreads(), "peer-io-" + name);
         this.eventLoop = loops.group().next();
@@ -189,10 +202,8 @@ public class PeerTransport implements AutoCloseable {
      * Sends a request whose payload is serialised on the calling thread, and reports the outcome to {@code listener}.
      */
     public void call(long memberId, int kind, FrameBody body, long timeoutNanos, ReplyListener listener) {
-        OutboundPeer peer = peer(memberId);
-        PeerConnection connection = peer.connection();
+        PeerConnection connection = route(memberId);
         if (connection == null) {
-            peer.wake();
             listener.failed(new PeerUnavailableException(
                     Reason.NOT_CONNECTED, "there is no connection to " + MemberIds.text(memberId)));
         } else {
@@ -207,13 +218,35 @@ public class PeerTransport implements AutoCloseable {
 
     /** Sends a one-way message whose payload is serialised on the calling thread. */
     public void send(long memberId, int kind, FrameBody body) {
-        OutboundPeer peer = peer(memberId);
-        PeerConnection connection = peer.connection();
-        if (connection == null) {
-            peer.wake();
-        } else {
+        PeerConnection connection = route(memberId);
+        if (connection != null) {
             boolean unused = connection.send(kind, body);
         }
+    }
+
+    /** Returns the connection for requests to the member, or null. Starts dialing if there is no outbound connection. */
+    private @Nullable PeerConnection route(long memberId) {
+        OutboundPeer peer = peer(memberId);
+        PeerConnection dialed = peer.connection();
+        if (dialed != null) {
+            return dialed;
+        }
+        peer.wake();
+        return responsiveInbound(memberId);
+    }
+
+    /**
+     * Returns the member's inbound connection if data has recently arrived on it. The inbound connection of a host that
+     * has disappeared stays open much longer than the outbound connection to that host.
+     */
+    private @Nullable PeerConnection responsiveInbound(long memberId) {
+        PeerConnection accepted = inbound.connection(memberId);
+        return accepted != null && accepted.isResponsive() ? accepted : null;
+    }
+
+    /** Returns whether requests can be sent to the member, on a connection that either side has dialed. */
+    public boolean isReachable(long memberId) {
+        return isConnected(memberId) || responsiveInbound(memberId) != null;
     }
 
     /** Returns whether the outbound connection to the member is established. */
@@ -222,14 +255,9 @@ public class PeerTransport implements AutoCloseable {
         return peer != null && peer.connection() != null;
     }
 
-    /** Returns whether the outbound connection to the member is established, and starts connecting if it is not. */
+    /** Returns whether the member is {@linkplain #isReachable reachable}, and dials it if it is not connected. */
     public boolean connect(long memberId) {
-        OutboundPeer peer = peer(memberId);
-        if (peer.connection() != null) {
-            return true;
-        }
-        peer.wake();
-        return false;
+        return route(memberId) != null;
     }
 
     /**
@@ -269,6 +297,11 @@ public class PeerTransport implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns whether bulk data is moving between this member and any other. */
+    public boolean isTransferring() {
+        return traffic.values().stream().anyMatch(PeerTraffic::isTransferring);
+    }
+
     PeerBuffers buffers() {
         return loops.buffers();
     }
@@ -278,14 +311,19 @@ public class PeerTransport implements AutoCloseable {
         return eventLoop;
     }
 
-    /** Closes the member's inbound connection. */
-    public void disconnectInbound(long memberId, String reason) {
+    /** Closes both connections with the member. */
+    public void disconnect(long memberId, String reason) {
         inbound.disconnect(memberId, reason);
+        OutboundPeer peer = peers.get(memberId);
+        PeerConnection dialed = peer == null ? null : peer.connection();
+        if (dialed != null) {
+            dialed.close(reason);
+        }
     }
 
-    /** Returns whether the member has an inbound connection. */
-    public boolean hasInboundConnection(long memberId) {
-        return inbound.isPresent(memberId);
+    /** Returns whether any connection with the member is open, even an unresponsive one. */
+    public boolean hasConnection(long memberId) {
+        return isConnected(memberId) || inbound.connection(memberId) != null;
     }
 
     /**
@@ -315,7 +353,8 @@ public class PeerTransport implements AutoCloseable {
                 ? peer
                 : peers.computeIfAbsent(
                         memberId,
-                        id -> new OutboundPeer(id, config, book, loops, sinks, resolverThread, events, traffic(id)));
+                        id -> new OutboundPeer(
+                                id, config, book, loops, sinks, admission, resolverThreads, events, traffic(id)));
     }
 
     /** Closes all connections and fails pending calls. Idempotent. Must not be called on the event loop. */
@@ -330,7 +369,7 @@ public class PeerTransport implements AutoCloseable {
                 .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_SECONDS * 2L, TimeUnit.SECONDS);
         loops.buffers().close();
-        resolverThread.shutdownNow();
+        resolverThreads.shutdownNow();
         eventThread.shutdown();
     }
 }

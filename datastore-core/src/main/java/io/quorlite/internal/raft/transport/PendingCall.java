@@ -1,4 +1,23 @@
 package io.quorlite.internal.raft.transport;
 
-/** A call that awaits its response. */
-record PendingCall(long requestId, int kind, long deadlineNanos, ReplyListener listener) {}
+/** A call that awaits its response. Confined to the connection's event loop once it is queued. */
+final class PendingCall {
+    final long requestId;
+    final int kind;
+    final long timeoutNanos;
+    final ReplyListener listener;
+    final long queuedNanos = System.nanoTime();
+
+    /** The deadline on the clock of {@link PendingCalls}; set when the request has been written. */
+    long deadlineNanos;
+
+    /** The position in the {@link SendWindow} at which the request ends; 0 if the request bypassed the window. */
+    long position;
+
+    PendingCall(long requestId, int kind, long timeoutNanos, ReplyListener listener) {
+        this.requestId = requestId;
+        this.kind = kind;
+        this.timeoutNanos = timeoutNanos;
+        this.listener = listener;
+    }
+}

@@ -12,4 +12,13 @@ public interface ReplyListener {
     void replied(ByteBuf payload);
 
     void failed(PeerUnavailableException failure);
+
+    /**
+     * Returns whether the request, which still waits in the send queue of a slow link, should fail as unsent.
+     *
+     * @param overdue whether the request has waited for longer than the call's timeout
+     */
+    default boolean isObsolete(boolean overdue) {
+        return overdue;
+    }
 }

@@ -4,6 +4,7 @@ import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.disk.SpaceReserve;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.RemovedFromClusterException;
 import java.io.File;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -333,13 +335,29 @@ public final class DataDirectory implements AutoCloseable {
         requireSame(root, "member name", stored.name(), configured.name());
         if (!settings.peers().isEmpty()) {
             // if no peers are configured, the peers in the identity file are used unchecked
-            requireSame(root, "cluster", describeCluster(stored), describeCluster(configured));
-            requireSame(root, "member id", hex(stored.memberId()), hex(configured.memberId()));
+            if (!hasMovedTo(stored, settings.peers())) {
+                requireSame(root, "cluster", describeCluster(stored), describeCluster(configured));
+                requireSame(root, "member id", hex(stored.memberId()), hex(configured.memberId()));
+            }
         } else if (settings.invitation() != null) {
             requireSame(root, "cluster", hex(stored.clusterId()), hex(configured.clusterId()));
             requireSame(root, "member id", hex(stored.memberId()), hex(configured.memberId()));
         }
         return withAdvertisedAddress(file, stored, settings.advertised());
+    }
+
+    /**
+     * Returns whether {@code peers} are the stored initial members after {@link StoppedDirectory#move}. Their IDs then no
+     * longer follow from their addresses.
+     */
+    private static boolean hasMovedTo(MemberIdentity stored, List<Member> peers) {
+        return peers.size() > 1
+                && peers.size() == stored.initialMembers().size()
+                && peers.stream()
+                        .allMatch(peer -> stored.initialMembers().stream()
+                                .anyMatch(member -> member.name().equals(peer.name())
+                                        && member.peerAddress().equals(peer.peerAddress())
+                                        && (peer.id() == 0 || peer.id() == member.id())));
     }
 
     /**

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -138,6 +139,19 @@ public record MemberIdentity(
 
     MemberIdentity withAddress(PeerAddress advertised) {
         return new MemberIdentity(clusterId, clusterToken, memberId, name, initialMembers, advertised, survivorPending);
+    }
+
+    /** Returns this identity with new peer addresses, by member ID. All IDs stay, although they were derived from addresses. */
+    MemberIdentity withAddresses(Map<Long, PeerAddress> addresses) {
+        List<Member> moved = initialMembers.stream()
+                .map(member -> new Member(
+                        member.id(),
+                        member.name(),
+                        addresses.getOrDefault(member.id(), member.peerAddress()),
+                        member.learner()))
+                .toList();
+        PeerAddress own = address == null ? null : addresses.getOrDefault(memberId, address);
+        return new MemberIdentity(clusterId, clusterToken, memberId, name, moved, own, survivorPending);
     }
 
     /**

@@ -4,10 +4,12 @@ import io.quorlite.internal.kvstore.SqliteStore;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
+import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +77,15 @@ public final class StoppedDirectory implements AutoCloseable {
     /** Durably changes the member's name. The member announces the name to its cluster after its next start. */
     public void rename(String name) throws IOException {
         data.replaceIdentity(data.identity().withName(name));
+    }
+
+    /**
+     * Durably gives members new peer addresses, by member ID, and keeps all members and data. Can be repeated after an
+     * interruption.
+     */
+    public void move(Map<Long, PeerAddress> addresses) throws IOException {
+        SingleNodeRecovery.log(data).move(addresses);
+        data.replaceIdentity(data.identity().withAddresses(addresses));
     }
 
     /**

@@ -72,7 +72,7 @@ class CommitNotifierTest {
     void onlyNotificationsGetNoResponse() throws Exception {
         commitAndNotify();
         awaitApplied(2);
-        awaitEventLoop();
+        awaitResponses();
         int before = leader.responses.get();
 
         for (int i = 0; i < 10; i++) {
@@ -81,7 +81,7 @@ class CommitNotifierTest {
         // This entry's responses follow any response to the notifications, which use the same connections.
         commitAndNotify();
         awaitApplied(3);
-        awaitEventLoop();
+        awaitResponses();
         assertThat(leader.responses.get() - before).isEqualTo(followers.size());
 
         // ReadIndex sends its heartbeats from the thread that has just sent notifications.
@@ -117,8 +117,15 @@ class CommitNotifierTest {
                 () -> group.members.stream().allMatch(member -> member.appliedCount() == count));
     }
 
-    /** Waits until the leader has finished handling the response that it is handling now. */
-    private void awaitEventLoop() throws InterruptedException {
+    /**
+     * Waits until the leader has handled every follower's response to the last entry. A follower that received an entry
+     * after its commit applies the entry before that.
+     */
+    private void awaitResponses() throws InterruptedException {
+        long last = leader.node().getLastLogIndex();
+        Polling.await(
+                "every follower has acknowledged entry " + last,
+                () -> followers.stream().allMatch(follower -> leader.nextIndexOf(follower.id) > last));
         leader.transport().eventLoop().submit(() -> {}).sync();
     }
 }

@@ -161,7 +161,7 @@ class EngineGroupTest {
             }
             for (EngineMember member : members) {
                 if (member != current) {
-                    member.transport().disconnectInbound(current.id, "the test says so");
+                    member.transport().disconnect(current.id, "the test says so");
                 }
             }
             awaitOk(outcomes);

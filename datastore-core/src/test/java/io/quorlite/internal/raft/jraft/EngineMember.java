@@ -14,6 +14,7 @@ import io.quorlite.sofajraft.ReplicatorGroup;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.closure.ReadIndexClosure;
 import io.quorlite.sofajraft.conf.Configuration;
+import io.quorlite.sofajraft.core.Replicator;
 import io.quorlite.sofajraft.core.StateMachineAdapter;
 import io.quorlite.sofajraft.entity.LeaderChangeContext;
 import io.quorlite.sofajraft.entity.Task;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -55,6 +57,8 @@ final class EngineMember implements AutoCloseable {
 
     /** The member's notifier. The state machine does not call it. */
     final CommitNotifier notifier;
+
+    private volatile @Nullable ReplicatorGroup replicators;
 
     final SlowDisk disk = new SlowDisk();
     private final MemoryLogStorage log = new MemoryLogStorage(disk);
@@ -238,10 +242,16 @@ final class EngineMember implements AutoCloseable {
         }
     }
 
+    /** Returns the first index that the member has not acknowledged to this leader, or -1 without a replicator. */
+    long nextIndexOf(long memberId) {
+        return Replicator.getNextIndexUnsafe(Objects.requireNonNull(replicators).getReplicator(PeerIds.of(memberId)));
+    }
+
     private final class Answers implements ReplicationListener {
         @Override
-        public void replicators(ReplicatorGroup replicators) {
-            notifier.replicators(replicators);
+        public void replicators(ReplicatorGroup created) {
+            replicators = created;
+            notifier.replicators(created);
         }
 
         @Override

@@ -42,12 +42,12 @@ class PeerContextsTest {
         PeerContexts contexts = contexts(two, HOUR_MILLIS);
         PeerTransport one = cluster.start(ONE);
         one.keepConnected(List.of(TWO));
-        Polling.await("arrived", () -> two.hasInboundConnection(ONE));
+        Polling.await("arrived", () -> two.hasConnection(ONE));
         contexts.of(ONE).setAttribute("key", "value");
 
-        two.disconnectInbound(ONE, "the test says so");
-        Polling.await("lost", () -> !one.isConnected(TWO) || two.hasInboundConnection(ONE));
-        Polling.await("back", () -> two.hasInboundConnection(ONE) && one.isConnected(TWO));
+        two.disconnect(ONE, "the test says so");
+        Polling.await("lost", () -> !one.isConnected(TWO) || two.hasConnection(ONE));
+        Polling.await("back", () -> two.hasConnection(ONE) && one.isConnected(TWO));
 
         assertThat(contexts.of(ONE).getAttribute("key")).isEqualTo("value");
         assertThat(closed).isEmpty();

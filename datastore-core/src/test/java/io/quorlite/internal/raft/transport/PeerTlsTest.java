@@ -175,7 +175,7 @@ class PeerTlsTest {
 
         revoked.add(pair.certificate().getSerialNumber());
 
-        Polling.await("closed", () -> !one.isConnected(TWO) && !two.hasInboundConnection(ONE));
+        Polling.await("closed", () -> !one.isConnected(TWO) && !two.hasConnection(ONE));
         assertThat(log.containing("is closing its connection to m0000000000000011: certificate"))
                 .hasSize(1);
 
@@ -190,7 +190,7 @@ class PeerTlsTest {
         TestCa.Holder holder = new TestCa.Holder(first);
         PeerTransport one = cluster.start(ONE, tls(ours.identity(holder)));
         one.keepConnected(List.of(TWO));
-        Polling.await("connected", () -> one.isConnected(TWO) && two.hasInboundConnection(ONE));
+        Polling.await("connected", () -> one.isConnected(TWO) && two.hasConnection(ONE));
 
         holder.hold(ours.issue(ONE));
         Thread.sleep(300); // time for several certificate checks
@@ -198,10 +198,10 @@ class PeerTlsTest {
         assertThat(one.call(TWO, ECHO, payload, Duration.ofSeconds(60)).get()).isEqualTo(payload);
         assertThat(log.containing("lost its connection")).isEmpty();
 
-        two.disconnectInbound(ONE, "for the test");
+        two.disconnect(ONE, "for the test");
         Polling.await(
                 "disconnected", () -> !log.containing("lost its connection").isEmpty());
-        Polling.await("connected again", () -> one.isConnected(TWO) && two.hasInboundConnection(ONE));
+        Polling.await("connected again", () -> one.isConnected(TWO) && two.hasConnection(ONE));
         revoked.add(first.certificate().getSerialNumber());
         Thread.sleep(300); // no connection uses the revoked certificate any more
         assertThat(log.containing("is revoked")).isEmpty();

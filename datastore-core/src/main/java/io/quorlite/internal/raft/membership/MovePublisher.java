@@ -1,0 +1,71 @@
+package io.quorlite.internal.raft.membership;
+
+import io.quorlite.internal.raft.state.FatalFailures;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a member's {@link AddressMoves} to the Raft log, once the cluster has a leader again. Used by one thread. */
+public final class MovePublisher {
+    private static final long RETRY_MILLIS = 250;
+
+    private final MemberRegistry registry;
+    private final Supplier<CompletableFuture<Long>> readIndex;
+    private final LongSupplier appliedIndex;
+    private final Consumer<byte[]> propose;
+    private final FatalFailures failures;
+    private @Nullable CompletableFuture<Long> caughtUpIndex;
+
+    /**
+     * Creates the publisher.
+     *
+     * @param propose proposes an entry, which may be lost
+     */
+    public MovePublisher(
+            MemberRegistry registry,
+            Supplier<CompletableFuture<Long>> readIndex,
+            LongSupplier appliedIndex,
+            Consumer<byte[]> propose,
+            FatalFailures failures) {
+        this.registry = registry;
+        this.readIndex = readIndex;
+        this.appliedIndex = appliedIndex;
+        this.propose = propose;
+        this.failures = failures;
+    }
+
+    /** Publishes the moves on {@code worker}, retrying until none is left. Does nothing if there are no moves. */
+    public void start(ScheduledExecutorService worker) {
+        if (registry.hasMoves()) {
+            var unused = worker.schedule(
+                    () -> {
+                        publish();
+                        start(worker);
+                    },
+                    RETRY_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void publish() {
+        CompletableFuture<Long> index = caughtUpIndex;
+        if (index == null || index.isCompletedExceptionally()) {
+            caughtUpIndex = readIndex.get();
+        } else if (index.isDone() && appliedIndex.getAsLong() >= index.join()) {
+            caughtUpIndex = null;
+            try {
+                byte[] entry = registry.entryOfMoves();
+                if (entry != null) {
+                    propose.accept(entry);
+                }
+            } catch (IOException e) {
+                failures.log("cannot delete the file of changed addresses; the next start retries", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorlite.internal.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
+import io.quorlite.testing.RealTime;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a cluster whose addresses are all changed while it is stopped. */
+@Full
+@RealTime
+@Timeout(180)
+class MovedMembersTest {
+    @TempDir
+    Path directory;
+
+    /** The log replays both sets of addresses at every start, and the second move returns to the older set. */
+    @Test
+    void newAddressesSurviveReplayAndReachTheLog() throws Exception {
+        try (Trio trio = new Trio(directory, settings -> settings).startAll()) {
+            List<Member> first = trio.members();
+            for (int id = 1; id <= 3; id++) {
+                Polling.await("announced", trio.raft(id)::announce);
+            }
+            trio.write(1, "kept");
+
+            for (List<Member> moved :
+                    List.of(List.of(Trio.newMember(1), Trio.newMember(2), Trio.newMember(3)), first)) {
+                Map<Long, PeerAddress> addresses =
+                        moved.stream().collect(Collectors.toMap(Member::id, Member::peerAddress));
+                for (Member member : first) {
+                    trio.stop((int) member.id());
+                    new StoppedMember(raft(member), member, first).move(addresses);
+                }
+                for (Member member : moved) {
+                    trio.start(member, first);
+                }
+
+                for (Member member : moved) {
+                    Polling.await(
+                            "published", () -> Files.notExists(raft(member).resolve("moves")));
+                    assertThat(trio.raft((int) member.id()).members()).containsExactlyInAnyOrderElementsOf(moved);
+                }
+            }
+            assertThat(trio.replica(3).applied()).anyMatch(text -> text.startsWith("kept"));
+        }
+    }
+
+    private Path raft(Member member) {
+        return directory.resolve("raft" + member.id());
+    }
+}
