@@ -79,7 +79,10 @@ public final class Databases {
         catalog.quota().set(bytes);
     }
 
-    /** Returns the total size of all database files with all committed data, in bytes, as counted against the quota. */
+    /**
+     * Returns the bytes that count against the quota: all database files with all committed data, and the WALs that
+     * readers keep from being emptied.
+     */
     public long fileBytes() {
         return catalog.quota().usedBytes();
     }

@@ -43,7 +43,10 @@ final class PeriodicMemberTasks {
     /** The interval between checks for idle SQL databases whose files can be closed. */
     private static final long IDLE_SQL_MILLIS = 60_000;
 
-    /** The interval between checks for backup downloads that take too long. */
+    /** The interval between checks for SQL databases whose WAL needs a checkpoint without a write. */
+    private static final long SQL_CHECKPOINTS_MILLIS = 1_000;
+
+    /** The interval between checks for backup downloads that have stalled. */
     private static final long STALLED_DOWNLOADS_MILLIS = 10_000;
 
     private final LogParts log;
@@ -91,6 +94,7 @@ final class PeriodicMemberTasks {
         schedule.every(SqlRebuild.TICK_MILLIS, sql.rebuild()::tick);
         schedule.every(AuthTokens.SWEEP_MILLIS, tokens::sweep);
         schedule.every(IDLE_SQL_MILLIS, sql.replicas()::closeIdle);
+        schedule.every(SQL_CHECKPOINTS_MILLIS, sql.replicas()::retryCheckpoints);
         schedule.every(LeaderSessions.TICK_MILLIS, sql.leaderSessions()::tick);
         schedule.every(ABANDONED_RESTORE_MILLIS, node.backups().abandoned()::tick);
         schedule.every(PeriodicFlush.TICK_MILLIS, flush::tick);

@@ -98,6 +98,11 @@ public final class ReplicatedFile implements Closeable {
         return gate.readLock();
     }
 
+    /** Returns the lock whose holder keeps readers from opening a connection or beginning a transaction. */
+    Lock readerExclusion() {
+        return gate.writeLock();
+    }
+
     /** The database as of a number of WAL frames. */
     private final class Version implements PageImage {
         private final int frames;

@@ -10,13 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.sqlite.SQLiteConnection;
 
 /**
  * Keeps the WAL of an SQL database short. A checkpoint must not overlap a hidden commit (see {@link ReplicatedFile}), so it runs between two commit groups, on the thread that
- * applies the log. To keep that pause short, the WAL is synced in the background beforehand. Not thread-safe, except for {@link #persist}.
+ * applies the log. To keep that pause short, the WAL is synced in the background beforehand. Not thread-safe, except where stated.
  */
 public final class WalCheckpoints implements AutoCloseable {
     /** The WAL size that triggers a checkpoint. */
@@ -28,6 +29,21 @@ public final class WalCheckpoints implements AutoCloseable {
     /** The WAL size above which the transactions of idle clients are aborted if they block a checkpoint. */
     public static final long WAL_BYTES_LIMIT = 128 << 20;
 
+    /** The WAL size above which active readers are aborted too, unless the database itself is larger. */
+    public static final long WAL_BYTES_MAX = 256 << 20;
+
+    /** The WAL size below which a checkpoint frees too little to be worth running early. */
+    private static final long EARLY_BYTES_MIN = 1 << 20;
+
+    /** The free disk space below which the WAL is checkpointed early. */
+    private static final long LOW_SPACE_BYTES = 8 * CHECKPOINT_BYTES;
+
+    /** The least time between two checkpoints that the WAL's growth has not triggered. */
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** How long new readers are held back while the existing ones finish or are aborted. */
+    private static final long EXCLUSIVE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
     private static final int READER_WAIT_MILLIS = 20;
     private static final long SYNC_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -38,6 +54,9 @@ public final class WalCheckpoints implements AutoCloseable {
     private final AtomicBoolean syncing = new AtomicBoolean();
     private long checkpointAtBytes = CHECKPOINT_BYTES;
     private long syncedBytes;
+    private volatile long walBytes; // as of the last commit or checkpoint
+    private volatile long retainedBytes;
+    private volatile long checkpointNanos = System.nanoTime();
     private boolean closed; // guarded by this
 
     /**
@@ -59,6 +78,7 @@ public final class WalCheckpoints implements AutoCloseable {
     /** Reports a commit, and returns whether the caller should now call {@link #checkpoint}. */
     public boolean committed() throws IOException {
         long bytes = pages.walBytes();
+        walBytes = bytes;
         if (bytes >= checkpointAtBytes) {
             return true;
         }
@@ -82,14 +102,61 @@ public final class WalCheckpoints implements AutoCloseable {
         }
     }
 
-    /** Copies the WAL into the database file and empties it, unless readers or a full disk prevent that. Returns the WAL's size afterwards. */
-    public long checkpoint() throws IOException, SQLException {
+    /**
+     * Returns whether a checkpoint should run although the WAL has not grown: the last one was blocked, or disk space is
+     * low. May be called from any thread.
+     */
+    public boolean isOverdue(long freeBytes) {
+        return (retainedBytes > 0 || (freeBytes < LOW_SPACE_BYTES && walBytes >= EARLY_BYTES_MIN))
+                && System.nanoTime() - checkpointNanos >= RETRY_NANOS;
+    }
+
+    /** Returns the size of the WAL if the last checkpoint could not empty it, or else 0. May be called from any thread. */
+    public long retainedBytes() {
+        return retainedBytes;
+    }
+
+    /**
+     * Returns whether the WAL that readers retain is too large to wait for them: it exceeds {@link #WAL_BYTES_MAX} and
+     * the database's size, or half of the free disk space.
+     */
+    public boolean isAboveHardLimit(long databaseBytes, long freeBytes) {
+        return retainedBytes
+                > Math.min(Math.max(WAL_BYTES_MAX, databaseBytes), Math.max(EARLY_BYTES_MIN, freeBytes / 2));
+    }
+
+    /**
+     * Retries the checkpoint for a few seconds, while no reader can begin a transaction. Otherwise overlapping readers
+     * could retain the WAL forever.
+     *
+     * @param abortOldReaders runs before each attempt; must not block
+     */
+    public void checkpointExclusively(Runnable abortOldReaders) throws IOException, SQLException {
+        long endNanos = System.nanoTime() + EXCLUSIVE_NANOS_MAX;
+        Lock readers = pages.readerExclusion();
+        readers.lock();
+        try {
+            do {
+                abortOldReaders.run();
+            } while (checkpoint() && System.nanoTime() - endNanos < 0);
+        } finally {
+            readers.unlock();
+        }
+    }
+
+    /**
+     * Copies the WAL into the database file and empties it, unless readers, a running copy or a full disk prevent that.
+     * Returns whether readers did.
+     */
+    public boolean checkpoint() throws IOException, SQLException {
+        AtomicBoolean blocked = new AtomicBoolean();
         AtomicBoolean running = new AtomicBoolean(true);
         CompletableFuture<Void> synced = pages.walBytes() > 2 * CHECKPOINT_BYTES
                 ? CompletableFuture.runAsync(() -> syncWhile(running), task -> DaemonThreads.start("sql-sync", task))
                 : CompletableFuture.completedFuture(null);
         try {
-            pages.checkpoint(() -> SqliteDatabase.queryLong(connection, "PRAGMA wal_checkpoint(TRUNCATE)"));
+            pages.checkpoint(
+                    () -> blocked.set(SqliteDatabase.queryLong(connection, "PRAGMA wal_checkpoint(TRUNCATE)") != 0));
         } catch (SQLException e) {
             if (!SqliteError.of(e).isFull()) { // after a full disk the WAL is intact, so a later checkpoint can succeed
                 throw e;
@@ -100,7 +167,10 @@ public final class WalCheckpoints implements AutoCloseable {
         }
         syncedBytes = pages.walBytes();
         checkpointAtBytes = Math.max(CHECKPOINT_BYTES, syncedBytes + STEP_BYTES);
-        return syncedBytes;
+        retainedBytes = syncedBytes;
+        walBytes = syncedBytes;
+        checkpointNanos = System.nanoTime();
+        return blocked.get();
     }
 
     /** Syncs the database file repeatedly during a large checkpoint. SQLite's single sync at the end would occupy the disk, and delay the Raft log's syncs. */

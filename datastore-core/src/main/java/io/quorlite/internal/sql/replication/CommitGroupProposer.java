@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Proposes the log entries of commit groups, and retries an entry until its outcome is known. Thread-safe. */
@@ -21,6 +22,7 @@ public final class CommitGroupProposer implements CommitGroupLog {
     private final Proposer proposer;
     private final Executor threads;
     private final ScheduledExecutorService timer;
+    private final AtomicInteger transferring = new AtomicInteger(); // the first proposals that have not timed out
 
     /**
      * Creates a proposer for all SQL databases of a member.
@@ -37,7 +39,9 @@ public final class CommitGroupProposer implements CommitGroupLog {
 
     @Override
     public void propose(SqlEntry entry, long term, Runnable lost) {
+        transferring.incrementAndGet();
         var unused = proposer.proposeInTerm(entry, term).whenComplete((outcome, failure) -> {
+            transferring.decrementAndGet();
             Kind kind = kindOf(failure);
             if (kind != null && kind.isOutcomeUnknown()) {
                 proposeAgain(entry, term);
@@ -48,6 +52,11 @@ public final class CommitGroupProposer implements CommitGroupLog {
                 notifyLost(lost);
             }
         });
+    }
+
+    @Override
+    public boolean isTransferring() {
+        return transferring.get() > 0 && proposer.isTransferring();
     }
 
     private void notifyLost(Runnable lost) {

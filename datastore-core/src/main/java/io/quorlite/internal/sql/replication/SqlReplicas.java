@@ -17,7 +17,7 @@ import java.io.UncheckedIOException;
  * If a database contains fewer at startup, the log is replayed to it. Has no cost if there are no SQL databases.
  *
  * <p>Used only by the apply thread, except for {@link #completeIndex}, {@link #awaitDone}, {@link #closing},
- * {@link #persist}, {@link #closeIdle} and {@link #stop}.
+ * {@link #persist}, {@link #closeIdle}, {@link #retryCheckpoints} and {@link #stop}.
  */
 public final class SqlReplicas implements AutoCloseable {
     private static final long CAUGHT_UP = Long.MAX_VALUE;
@@ -165,6 +165,11 @@ public final class SqlReplicas implements AutoCloseable {
      */
     public long persist() throws IOException {
         return databases.persist();
+    }
+
+    /** Checkpoints the WALs that readers have released, or that take space on a nearly full disk. */
+    public void retryCheckpoints() {
+        databases.retryCheckpoints();
     }
 
     /** Closes the files of idle databases. */

@@ -43,6 +43,10 @@ public final class ClientSession implements Session {
 
     private static final int CANCEL_RETRY_MILLIS = 10;
 
+    private static final String WAL_TOO_LARGE =
+            "the read was aborted, because it kept the database's WAL above its limit"
+                    + " while other clients wrote; retry it, and read faster or in smaller parts";
+
     private final SqlSession session;
     private final ReadBarrier barrier;
     private final StatementTimeout timeout;
@@ -55,6 +59,7 @@ public final class ClientSession implements Session {
     private @Nullable SqlFailure pendingAbort; // why the transaction was aborted; reported on the next call
     private long idleSinceNanos = System.nanoTime();
     private volatile boolean inTransaction;
+    private volatile boolean blocksWal; // whether the reads must be aborted at the next opportunity
     private volatile boolean ended; // closed by the database
     private volatile boolean closed; // closed by the client
 
@@ -71,6 +76,14 @@ public final class ClientSession implements Session {
         this.savepoint = new RequestSavepoint(session);
         this.account = openSessions.memory().open();
         session.setAccount(account);
+        session.onWalTooLarge(this::abortReads);
+    }
+
+    /** Makes the running call, the next call or a background thread abort the session's reads. Does not block. */
+    private void abortReads() {
+        blocksWal = true;
+        session.cancel();
+        all.expireIdle(OpenSessions.IDLE_NANOS_MAX);
     }
 
     /**
@@ -116,11 +129,19 @@ public final class ClientSession implements Session {
         boolean succeeded = false;
         calls.lock();
         try {
+            if (blocksWal) {
+                abort(WAL_TOO_LARGE);
+            }
             requireOpen();
             T result = timeoutMillis > 0 ? limited(timeoutMillis, call) : call.run();
             succeeded = true;
             return result;
         } catch (SqlFailure failure) {
+            if (blocksWal && failure.kind() == SqlFailure.Kind.CANCELLED) {
+                abort(WAL_TOO_LARGE);
+                pendingAbort = null;
+                throw exception(SqlFailure.conflict(WAL_TOO_LARGE));
+            }
             throw exception(failure);
         } finally {
             inTransaction = session.inTransaction();
@@ -409,14 +430,15 @@ public final class ClientSession implements Session {
     }
 
     /**
-     * Returns whether the client has left a transaction, upload or cursor idle for at least {@code nanosMax}. Does not block.
+     * Returns whether the client has left a transaction, upload or cursor idle for at least {@code nanosMax}, or
+     * for any time if its reads keep the WAL too large. Does not block.
      */
     boolean isIdleFor(long nanosMax) {
         if (!calls.tryLock()) {
             return false;
         }
         try {
-            return System.nanoTime() - idleSinceNanos >= nanosMax
+            return (blocksWal || System.nanoTime() - idleSinceNanos >= nanosMax)
                     && (session.inTransaction() || session.isUploading() || !cursors.isEmpty());
         } finally {
             calls.unlock();
@@ -433,7 +455,10 @@ public final class ClientSession implements Session {
         }
         try {
             if (isIdleFor(nanosMax)) {
-                abort("the transaction was idle for too long and was rolled back; retry it");
+                abort(
+                        blocksWal
+                                ? WAL_TOO_LARGE
+                                : "the transaction was idle for too long and was rolled back; retry it");
             }
         } finally {
             calls.unlock();
@@ -441,6 +466,7 @@ public final class ClientSession implements Session {
     }
 
     private void abort(String reason) {
+        blocksWal = false;
         if (session.inTransaction()) {
             pendingAbort = SqlFailure.conflict(reason);
         }

@@ -99,7 +99,7 @@ final class OpenCursors {
         if (rest == null || rest.unread != null && rest.unread.isClosed()) {
             throw new SessionException(
                     Condition.CURSOR_ENDED,
-                    "the result set is closed: its transaction failed, it was idle for too long, or more than "
+                    "the result set is closed: its transaction failed, it was idle for too long, it kept the WAL above its limit, or more than "
                             + HELD_MAX + " result sets were left open after their transactions");
         }
         if (rest.rows.isEmpty() && rest.unread != null) {

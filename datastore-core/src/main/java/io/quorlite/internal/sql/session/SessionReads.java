@@ -29,6 +29,7 @@ final class SessionReads {
     private final LongSupplier millis;
 
     private SessionMemory.Account account = SessionMemory.unlimited();
+    private Runnable abort = () -> {};
     private @Nullable ReadConnection<SqlReader> snapshot; // the open transaction's read connection
     private long sequence = ScheduledTransaction.NO_SEQUENCE;
     private final List<UnreadRows> unread = new ArrayList<>(); // the open cursors on that read connection
@@ -51,6 +52,11 @@ final class SessionReads {
     /** Sets the memory account to which results are charged. */
     void setAccount(SessionMemory.Account charged) {
         account = charged;
+    }
+
+    /** Sets the task that ends this session's reads if they keep the WAL too large; see {@link SqlReaders#abortOld}. */
+    void onWalTooLarge(Runnable task) {
+        abort = task;
     }
 
     /** Returns how to run a statement. As in SQLite, {@code PRAGMA optimize} does nothing on a read-only connection. */
@@ -217,7 +223,7 @@ final class SessionReads {
 
     private ReadConnection<SqlReader> borrow(TransactionTranscript current) throws SqlFailure {
         barrier.await();
-        ReadConnection<SqlReader> taken = readers.borrow();
+        ReadConnection<SqlReader> taken = readers.borrow(abort);
         taken.reader().lendTo(current.seed(), current.sessionState());
         taken.reader().limits().setAccount(account);
         activate(taken.reader());

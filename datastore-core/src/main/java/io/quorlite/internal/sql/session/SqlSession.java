@@ -80,6 +80,11 @@ public final class SqlSession implements AutoCloseable {
         reads.setAccount(charged);
     }
 
+    /** Sets the task that ends this session's reads if they keep the WAL too large. The task must not block. */
+    void onWalTooLarge(Runnable task) {
+        reads.onWalTooLarge(task);
+    }
+
     /** Returns the approximate heap size of the open transaction, in bytes. */
     long heldBytes() {
         return transcript == null ? 0 : transcript.heldBytes();

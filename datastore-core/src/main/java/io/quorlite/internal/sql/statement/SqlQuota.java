@@ -6,12 +6,15 @@ import io.quorlite.internal.sql.common.WriteRejection;
 import java.util.Collection;
 
 /**
- * A limit on the total size of a member's SQL database files. Only the leader enforces it, on clients' writes;
- * committed entries are always applied. SQLite reuses free pages, so deleting rows immediately frees space within the
+ * A limit on the total size of a member's SQL database files. Only the leader enforces it on clients' writes;
+ * committed entries are always applied. Every member enforces it on the readers that keep a WAL from being emptied. SQLite reuses free pages, so deleting rows immediately frees space within the
  * same database. Thread-safe.
  */
 public final class SqlQuota {
     private static final long TEMP_BYTES_MIN = 16 << 20;
+
+    /** The size that a WAL reaches between two checkpoints anyway, without any reader. */
+    private static final long WAL_BYTES_TOLERATED = 16 << 20;
 
     /**
      * The limit on temporary files if there is no quota. Effectively unlimited, but low enough that adding to it cannot
@@ -44,9 +47,19 @@ public final class SqlQuota {
         bytes = newBytes;
     }
 
-    /** Returns the total committed size of all databases. */
+    /** Returns the total committed size of all databases, plus the WALs that checkpoints could not empty. */
     public long usedBytes() {
-        return databases.stream().mapToLong(Usage::committedBytes).sum();
+        return databases.stream()
+                .mapToLong(each -> each.committedBytes() + each.retainedWalBytes())
+                .sum();
+    }
+
+    /**
+     * Returns whether the readers that retain a WAL of {@code walBytes} must be aborted to keep the quota. The readers
+     * bear the cost of their WAL, so that a slow reader never makes another client's write fail.
+     */
+    public boolean isExceededByWal(long walBytes) {
+        return bytes != 0 && walBytes >= WAL_BYTES_TOLERATED && usedBytes() > bytes;
     }
 
     /** Returns the maximum size of database {@code id}: the quota minus the size of the other databases. */
@@ -92,5 +105,10 @@ public final class SqlQuota {
         long id();
 
         long committedBytes();
+
+        /** Returns the size of the WAL if the last checkpoint could not empty it, or else 0. */
+        default long retainedWalBytes() {
+            return 0;
+        }
     }
 }

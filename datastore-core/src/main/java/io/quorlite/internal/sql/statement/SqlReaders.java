@@ -10,8 +10,10 @@ import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,9 @@ public final class SqlReaders implements AutoCloseable {
     private static final int MAX = 64;
     private static final int LARGE_MAX = MAX / 2;
     private static final long WAIT_SECONDS_MAX = 10;
+    /** The age from which a read transaction is aborted if the WAL is above a hard limit. Younger ones are awaited. */
+    private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
@@ -41,6 +46,9 @@ public final class SqlReaders implements AutoCloseable {
     private static final Semaphore TRANSACTIONS = new Semaphore((int)
             Math.min(Math.min(1_000, Runtime.getRuntime().maxMemory() >> 19), ProcessUsage.descriptorsMax() / 16));
 
+    /** The time at which a connection was borrowed, and the task that makes the borrower return it. */
+    private record Loan(long sinceNanos, Runnable abort) {}
+
     private final SqliteDatabase<SqlReader> database;
     private final LongSupplier tempBytesMax;
     private final Lock gate;
@@ -49,7 +57,7 @@ public final class SqlReaders implements AutoCloseable {
     private final Semaphore free = new Semaphore(MAX, true);
     private final Semaphore large = new Semaphore(LARGE_MAX);
     private final ArrayDeque<ReadConnection<SqlReader>> idle = new ArrayDeque<>(); // also guards the fields below
-    private final Set<ReadConnection<SqlReader>> borrowed = new HashSet<>();
+    private final Map<ReadConnection<SqlReader>, Loan> borrowed = new HashMap<>();
     private final Set<ReadConnection<SqlReader>> heldByTransactions = new HashSet<>();
     private boolean closed;
 
@@ -92,7 +100,17 @@ public final class SqlReaders implements AutoCloseable {
      * {@link #release}.
      */
     public ReadConnection<SqlReader> borrow() throws SqlFailure {
-        ReadConnection<SqlReader> taken = lend();
+        return borrow(() -> {});
+    }
+
+    /**
+     * Borrows a connection like {@link #borrow()}.
+     *
+     * @param abort makes the borrower return the connection soon; called repeatedly by {@link #abortOld}, and must not
+     *     block
+     */
+    public ReadConnection<SqlReader> borrow(Runnable abort) throws SqlFailure {
+        ReadConnection<SqlReader> taken = lend(abort);
         boolean begun = false;
         try {
             taken.reader().beginRead(changes, gate, committedSequence);
@@ -105,7 +123,19 @@ public final class SqlReaders implements AutoCloseable {
         }
     }
 
-    private ReadConnection<SqlReader> lend() throws SqlFailure {
+    /** Aborts the read transactions that are older than two seconds, because they keep the WAL above a hard limit. */
+    public void abortOld() {
+        long now = System.nanoTime();
+        List<Loan> old;
+        synchronized (idle) {
+            old = borrowed.values().stream()
+                    .filter(loan -> now - loan.sinceNanos() >= OLD_NANOS)
+                    .toList();
+        }
+        old.forEach(loan -> loan.abort().run());
+    }
+
+    private ReadConnection<SqlReader> lend(Runnable abort) throws SqlFailure {
         try {
             if (!free.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
                 throw SqlFailure.conflict(
@@ -123,15 +153,15 @@ public final class SqlReaders implements AutoCloseable {
             }
             ReadConnection<SqlReader> taken = idle.pollFirst();
             if (taken != null) {
-                borrowed.add(taken);
+                borrowed.put(taken, new Loan(System.nanoTime(), abort));
                 return taken;
             }
         }
-        return opened();
+        return opened(abort);
     }
 
     /** Opens a new connection, without blocking other clients of the pool. */
-    private ReadConnection<SqlReader> opened() {
+    private ReadConnection<SqlReader> opened(Runnable abort) {
         ReadConnection<SqlReader> opened = null;
         gate.lock();
         try {
@@ -144,7 +174,7 @@ public final class SqlReaders implements AutoCloseable {
         }
         opened.reader().limits().limitTempFiles(tempBytesMax);
         synchronized (idle) {
-            borrowed.add(opened);
+            borrowed.put(opened, new Loan(System.nanoTime(), abort));
         }
         return opened;
     }
@@ -268,7 +298,7 @@ public final class SqlReaders implements AutoCloseable {
 
     private void interruptLent() {
         synchronized (idle) {
-            borrowed.forEach(connection -> connection.reader().interrupt());
+            borrowed.keySet().forEach(connection -> connection.reader().interrupt());
         }
     }
 }

@@ -12,6 +12,7 @@ import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Applies a database's committed log entries to its file, each commit group once and in sequence. The entries wait in
@@ -25,6 +26,9 @@ final class CommitGroupApplier {
      */
     private static final long RETRY_SPACE_BYTES = 16 << 20;
 
+    /** The time after a full disk before the file is reopened to empty its WAL, which may itself fail for lack of space. */
+    private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** The approximate heap size of a task in the apply queue. */
     private static final long TASK_BYTES = 128;
 
@@ -34,6 +38,7 @@ final class CommitGroupApplier {
     private final UnappliedCommitGroups unapplied;
     private final DatabaseHealth health;
     private final ApplySpace space;
+    private volatile long pausedNanos;
     private volatile long resumeAtFreeBytes; // the free space at which a paused database is retried
 
     CommitGroupApplier(
@@ -93,6 +98,7 @@ final class CommitGroupApplier {
         } catch (ApplyPostponedException e) {
             if (e.isDiskFull()) {
                 resumeAtFreeBytes = freeBytes + RETRY_SPACE_BYTES;
+                pausedNanos = System.nanoTime();
                 health.markOutOfSpace();
             }
             queue.stop();
@@ -130,9 +136,13 @@ final class CommitGroupApplier {
         }
     }
 
-    /** Returns whether free space has grown enough to retry the entry that failed on a full disk. */
+    /**
+     * Returns whether free space has grown enough to retry the entry that failed on a full disk, or would do so if
+     * reopening the file emptied its WAL.
+     */
     boolean hasSpaceToResume() {
-        return space.freeBytes() >= resumeAtFreeBytes;
+        long missingBytes = resumeAtFreeBytes - space.freeBytes();
+        return missingBytes <= 0 || (System.nanoTime() - pausedNanos > REOPEN_NANOS && file.walBytes() >= missingBytes);
     }
 
     UnappliedCommitGroups unapplied() {

@@ -31,7 +31,7 @@ final class ReplicaFile {
     private volatile long committedBytes;
 
     // guarded by this
-    private @Nullable OpenDatabase open;
+    private volatile @Nullable OpenDatabase open; // volatile for the methods that must not wait for the lock
     private CommitGroupPosition position = CommitGroupPosition.START; // a lower bound while the file is closed
     private final LeadingTerm leadingTerm = new LeadingTerm();
     private int uses;
@@ -238,8 +238,35 @@ final class ReplicaFile {
 
     /** Returns the total size of the file and its WAL, or 0 if there is no file. */
     long bytes() {
-        return path.toFile().length()
-                + DatabaseFiles.sibling(path, "-wal").toFile().length();
+        return path.toFile().length() + walBytes();
+    }
+
+    long walBytes() {
+        return DatabaseFiles.sibling(path, "-wal").toFile().length();
+    }
+
+    /** Returns the size of the WAL if the last checkpoint could not empty it, or else 0. Does no I/O. */
+    long retainedWalBytes() {
+        OpenDatabase now = open;
+        return now == null ? 0 : now.replica().retainedWalBytes();
+    }
+
+    /** Returns whether the WAL needs a checkpoint that no commit has triggered. Does not wait for the lock. */
+    boolean isCheckpointOverdue() {
+        OpenDatabase now = open;
+        return now != null && now.replica().isCheckpointOverdue();
+    }
+
+    /** Checkpoints the WAL unless a commit group is open. Must be called by the thread that applies the log. */
+    void checkpoint() {
+        OpenDatabase taken = acquire();
+        taken.readers().changing(false); // ends the read transactions of idle connections
+        try {
+            taken.scheduler().checkpointIfIdle();
+        } finally {
+            taken.readers().changed(false);
+            release();
+        }
     }
 
     /** Returns the size that the file has once all committed pages are checkpointed. Does no I/O. */

@@ -444,6 +444,18 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return file.committedBytes();
     }
 
+    @Override
+    public long retainedWalBytes() {
+        return file.retainedWalBytes();
+    }
+
+    /** Queues a checkpoint if the last one was blocked or disk space is low. May be called from any thread. */
+    void retryCheckpoint() {
+        if (file.isCheckpointOverdue() && queue.isIdle()) {
+            queue.addAfterDispatched(file::checkpoint);
+        }
+    }
+
     /** Stops blocking the Raft apply thread on a full apply queue, because the member is shutting down. */
     void beginShutdown() {
         queue.beginShutdown();

@@ -447,6 +447,11 @@ public final class SqlDatabases implements AutoCloseable {
         return durable;
     }
 
+    /** Checkpoints the WALs that no commit would checkpoint. Should be called every second, from any thread. */
+    public void retryCheckpoints() {
+        databases.values().forEach(SqlDatabase::retryCheckpoint);
+    }
+
     /** Closes the files of idle databases. Should be called periodically, from any thread. */
     public void closeIdle() {
         long open = databases.values().stream()

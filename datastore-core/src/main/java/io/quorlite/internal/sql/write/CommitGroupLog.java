@@ -11,4 +11,9 @@ public interface CommitGroupLog {
      * @param onLost run once it is certain that the command will never be committed; may run on any thread, even within this call
      */
     void propose(SqlEntry command, long term, Runnable onLost);
+
+    /** Returns whether a proposed entry may still be on its way over a slow link, so that clients should keep waiting. */
+    default boolean isTransferring() {
+        return false;
+    }
 }

@@ -67,9 +67,9 @@ final class GroupProposals {
         return sealed != null && lastEntryProposed;
     }
 
-    /** Returns the {@link System#nanoTime} at which the latest entry was proposed. */
-    long proposedNanos() {
-        return proposedNanos;
+    /** Returns the {@link System#nanoTime} at which the latest entry was proposed, or was last seen in transit. */
+    long progressNanos() {
+        return log.isTransferring() ? System.nanoTime() : proposedNanos;
     }
 
     /** Returns the sealed group if {@code committed} is its latest entry, and otherwise null. */

@@ -84,6 +84,7 @@ public final class SqlReplica implements AutoCloseable {
     private @Nullable SealedGroup sealed;
     private LongConsumer sizeListener = bytes -> {};
     private Runnable walTooLarge = () -> {};
+    private Runnable abortOldReaders = () -> {};
 
     private SqlReplica(
             Path file,
@@ -164,11 +165,13 @@ public final class SqlReplica implements AutoCloseable {
 
     /** Creates the pool of read connections. */
     public SqlReaders newReaders() {
-        return new SqlReaders(
+        SqlReaders readers = new SqlReaders(
                 database,
                 () -> settings.quota().tempBytesMax(settings.space()),
                 pages.readGate(),
                 () -> position.sequence());
+        abortOldReaders = readers::abortOld;
+        return readers;
     }
 
     /**
@@ -405,7 +408,9 @@ public final class SqlReplica implements AutoCloseable {
                 endGroup(false);
             }
             long bytes = (long) pages.pageCount() * pages.pageBytes();
-            checkpointDue = checkpoints.committed() || bytes < committedBytes; // only a checkpoint shrinks the file
+            checkpointDue = checkpoints.committed()
+                    || bytes < committedBytes // only a checkpoint shrinks the file
+                    || isCheckpointOverdue();
             committedBytes = bytes;
             sizeListener.accept(bytes);
             return error;
@@ -498,11 +503,27 @@ public final class SqlReplica implements AutoCloseable {
         return checkpointDue;
     }
 
-    /** Checkpoints the WAL. No commit group may be open. */
+    /** Returns whether the WAL needs a checkpoint without a further commit. May be called from any thread. */
+    public boolean isCheckpointOverdue() {
+        return checkpoints.isOverdue(settings.space().freeBytes());
+    }
+
+    /** Returns the size of the WAL if the last checkpoint could not empty it, or else 0. May be called from any thread. */
+    public long retainedWalBytes() {
+        return checkpoints.retainedBytes();
+    }
+
+    /** Checkpoints the WAL, and aborts the readers that keep it above a limit. No commit group may be open. */
     void checkpoint() {
         checkpointDue = false;
         try {
-            if (checkpoints.checkpoint() > WalCheckpoints.WAL_BYTES_LIMIT) {
+            if (!checkpoints.checkpoint()) {
+                return;
+            }
+            if (checkpoints.isAboveHardLimit(committedBytes, settings.space().freeBytes())
+                    || settings.quota().isExceededByWal(checkpoints.retainedBytes())) {
+                checkpoints.checkpointExclusively(abortOldReaders);
+            } else if (checkpoints.retainedBytes() > WalCheckpoints.WAL_BYTES_LIMIT) {
                 walTooLarge.run();
             }
         } catch (IOException e) {

@@ -458,7 +458,7 @@ public final class WriteScheduler {
         if (!proposals.isPending()) {
             return deadline;
         }
-        long extended = (use.isFree() ? proposals.proposedNanos() : System.nanoTime()) + outcomeNanosMax;
+        long extended = (use.isFree() ? proposals.progressNanos() : System.nanoTime()) + outcomeNanosMax;
         return extended - deadline > 0 ? extended : deadline;
     }
 
@@ -626,14 +626,33 @@ public final class WriteScheduler {
         } finally {
             lock.unlock();
         }
+        useAndAdvance(() -> {
+            SqliteError commitError = replica.applyCommitted(last, earlierChunks, index, term);
+            locked(() -> applied(own, commitError, last.sequence()));
+            if (replica.isCheckpointDue()) {
+                replica.checkpoint();
+            }
+        });
+    }
+
+    /** Checkpoints the WAL, unless a commit group is open. Must be called by the thread that applies the log. */
+    public void checkpointIfIdle() {
+        lock.lock();
         try {
-            LargeStack.run(() -> {
-                SqliteError commitError = replica.applyCommitted(last, earlierChunks, index, term);
-                locked(() -> applied(own, commitError, last.sequence()));
-                if (replica.isCheckpointDue()) {
-                    replica.checkpoint();
-                }
-            });
+            if (!isFree() || replica.openGroup() != null || broken != null) {
+                return; // the group's commit or the next call checkpoints instead
+            }
+            use.begin(null);
+        } finally {
+            lock.unlock();
+        }
+        useAndAdvance(replica::checkpoint);
+    }
+
+    /** Runs internal work for which the write connection has been taken, and then passes the write lock on. */
+    private void useAndAdvance(Runnable work) {
+        try {
+            LargeStack.run(work::run);
         } catch (RuntimeException | Error e) {
             broken();
             throw e;

@@ -4,6 +4,7 @@ import io.quorlite.agent.admin.api.ClusterStatus.Warning;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.status.ClusterSummary.MemberResponse;
 import io.quorlite.agent.config.Sizes;
+import io.quorlite.datastore.DatabaseStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -34,8 +35,18 @@ final class DiskSpaceWarnings {
         String names = full.stream().map(NodeStatus::name).collect(Collectors.joining(", "));
         return (full.size() == 1 ? "the disk of " + names + " is" : "the disks of " + names + " are") + " full: "
                 + (full.size() == 1 ? "that node accepts" : "those nodes accept")
-                + " only reads, and writes that free space. Free disk space, or delete keys and compact:"
-                + " node-agent compact. Writes then resume automatically";
+                + " only reads, and writes that free space. Free disk space, or "
+                + (hasMoreSqlThanKeys(full.get(0))
+                        ? "delete rows from the SQL databases and run VACUUM"
+                        : "delete keys and compact: node-agent compact")
+                + ". Writes then resume automatically";
+    }
+
+    private static boolean hasMoreSqlThanKeys(NodeStatus status) {
+        return status.databasesOrNone().stream()
+                        .mapToLong(DatabaseStatus::bytes)
+                        .sum()
+                > status.dbSizeBytes();
     }
 
     /** Returns {@code warnings}, plus a warning for each member that is low on disk space. */
