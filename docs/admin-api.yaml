@@ -1590,6 +1590,27 @@ components:
           description: Absent if there is no SQL quota.
         indexMemory: {$ref: '#/components/schemas/IndexMemory'}
         fsyncs: {$ref: '#/components/schemas/Fsyncs'}
+        impairments:
+          type: array
+          description: The partial failures that the node observes. Absent if there are none.
+          items: {$ref: '#/components/schemas/Impairment'}
+    Impairment:
+      description: A partial failure of a node's disk, apply thread or link to another member.
+      type: object
+      required: [kind, seconds, message]
+      properties:
+        kind:
+          type: string
+          description: >-
+            `disk_stalled`, `apply_stalled`, `commit_stalled`, `port_blocked`, `peer_unreachable` or `history_conflict`.
+            Later releases may add kinds.
+        peerId:
+          type: string
+          description: The member at the other end of the link. Absent for a stall.
+        seconds:
+          type: integer
+          description: How long the failure has lasted.
+        message: {type: string}
     Addresses:
       description: The addresses that a node serves on.
       type: object

@@ -30,6 +30,25 @@ groups:
           summary: 'Cluster {{ $labels.cluster }} cannot tolerate another failure: only {{ $value }} voters are available.'
           description: 'Find the node that is down: node-agent status. Restart that node, or add a new one: node-agent add-node.'
 
+      - alert: QuorliteNodeStalled
+        expr: quorlite_stalled_seconds > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Node {{ $labels.instance }} cannot complete writes: {{ $labels.kind }} for {{ $value }} s.'
+          description: 'Find the stalled disk: node-agent status. On that host, check dmesg and the volume.'
+
+      - alert: QuorliteLinkImpaired
+        expr: |
+          quorlite_link_impaired{kind!="peer_unreachable"} == 1
+          or quorlite_link_impaired{kind="peer_unreachable"} == 1
+            and on (job, cluster, member) label_replace(quorlite_build_info, "member", "$1", "instance", "(.*)")
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The link from node {{ $labels.instance }} to node {{ $labels.member }} is impaired: {{ $labels.kind }}.'
+          description: 'Show the address and the cause: node-agent status. Then check the firewalls between the two hosts.'
+
       - alert: QuorliteMemberBehind
         expr: quorlite_member_lag_entries > 10000
         for: 10m

@@ -61,6 +61,11 @@ tests:
   - name: whatever can be wrong is told
     interval: 1m
     input_series:
+      - {series: 'quorlite_stalled_seconds{job="etcd-c", cluster="c", instance="n1", kind="disk_stalled"}', values: '70x180'}
+      - {series: 'quorlite_stalled_seconds{job="etcd-c", cluster="c", instance="n1", kind="apply_stalled"}', values: '0x180'}
+      - {series: 'quorlite_link_impaired{job="etcd-c", cluster="c", instance="n1", member="n3", kind="port_blocked"}', values: '1x180'}
+      - {series: 'quorlite_link_impaired{job="etcd-c", cluster="c", instance="n3", member="n1", kind="peer_unreachable"}', values: '1x180'}
+      - {series: 'quorlite_link_impaired{job="etcd-c", cluster="c", instance="n1", member="down", kind="peer_unreachable"}', values: '1x180'}
       - {series: 'up{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
       - {series: 'up{job="etcd-c", cluster="c", instance="n2"}', values: '1 1 0x178'}
       - {series: 'quorlite_build_info{job="etcd-c", cluster="c", instance="n1", version="1"}', values: '1x180'}
@@ -93,6 +98,8 @@ tests:
           - {labels: '{alertname="QuorliteNodeAway"}', value: 1}
           - {labels: '{alertname="QuorliteNoLeader"}', value: 1}
           - {labels: '{alertname="QuorliteToleratesNoFailure"}', value: 1}
+          - {labels: '{alertname="QuorliteNodeStalled"}', value: 1}
+          - {labels: '{alertname="QuorliteLinkImpaired"}', value: 2}
           - {labels: '{alertname="QuorliteMemberBehind"}', value: 1}
           - {labels: '{alertname="QuorliteNodeRestarts"}', value: 1}
           - {labels: '{alertname="QuorliteBackupFails"}', value: 1}

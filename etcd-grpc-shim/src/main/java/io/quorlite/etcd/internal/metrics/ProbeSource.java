@@ -1,6 +1,7 @@
 package io.quorlite.etcd.internal.metrics;
 
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.replication.Impairment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +12,11 @@ interface ProbeSource {
      * name: {@code NOSPACE} or {@code CORRUPT}.
      */
     List<String> alarms();
+
+    /** Returns the partial failures that the member observes. */
+    default List<Impairment> impairments() {
+        return List.of();
+    }
 
     boolean hasLeader();
 

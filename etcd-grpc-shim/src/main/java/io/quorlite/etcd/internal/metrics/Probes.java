@@ -3,6 +3,7 @@ package io.quorlite.etcd.internal.metrics;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
+import io.quorlite.replication.Impairment;
 import io.quorlite.server.internal.http.HttpReply;
 import io.quorlite.server.internal.http.ServiceFamily;
 import java.util.ArrayList;
@@ -13,10 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * etcd's HTTP health and version endpoints, with responses that are byte-identical to etcd's: {@code /health},
- * {@code /version}, and {@code /livez} and {@code /readyz} with a subpath for each check. Thread-safe.
+ * {@code /version}, and {@code /livez} and {@code /readyz} with a subpath for each check. Only a stall or a blocked link adds text that etcd does not have. Thread-safe.
  */
 public final class Probes {
     private static final String OK = "";
@@ -97,15 +99,31 @@ public final class Probes {
         return problem.equals(OK) ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + problem + "\n";
     }
 
-    private static HttpReply checked(List<String> lines, boolean verbose) {
-        String details = String.join("", lines);
+    private HttpReply checked(List<String> lines, boolean verbose) {
+        String details = String.join("", lines)
+                + source.impairments().stream()
+                        .filter(each -> each.kind() == Impairment.Kind.PORT_BLOCKED
+                                || each.kind() == Impairment.Kind.HISTORY_CONFLICT)
+                        .map(each -> "[!]peer_link: " + each.description() + "\n")
+                        .collect(Collectors.joining());
         if (lines.stream().anyMatch(line -> line.startsWith("[-]"))) {
             return HttpReply.error(503, details);
         }
         return HttpReply.ok(verbose ? details + "ok\n" : "ok\n");
     }
 
+    /**
+     * Reads a key. A linearizable check also fails if the member is stalled: reads need no disk, so they would succeed
+     * while every write hangs. A serializable check ignores stalls, because a restart does not cure them.
+     */
     private CompletableFuture<String> read(ReadLevel level) {
+        if (level == ReadLevel.LINEARIZABLE) {
+            for (Impairment impairment : source.impairments()) {
+                if (impairment.kind().isStall()) {
+                    return done(impairment.description());
+                }
+            }
+        }
         return source.read(level).handle((ignored, failure) -> failure == null ? OK : StatusMapper.message(failure));
     }
 

@@ -5,6 +5,7 @@ import io.quorlite.datastore.ReadLevel;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
+import io.quorlite.replication.Impairment;
 import io.quorlite.replication.ReplicationStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,11 @@ public record StoreProbes(Datastore store) implements ProbeSource {
     @Override
     public List<String> alarms() {
         return store.status().alarms();
+    }
+
+    @Override
+    public List<Impairment> impairments() {
+        return store.impairments();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorlite.etcd.internal.metrics;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.replication.Impairment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +12,17 @@ public final class FakeProbeSource implements ProbeSource {
     volatile List<String> alarms = List.of();
     public volatile boolean leader = true;
     volatile boolean learner;
+    volatile List<Impairment> impairments = List.of();
     volatile @Nullable DatastoreException linearizableFailure;
 
     @Override
     public List<String> alarms() {
         return alarms;
+    }
+
+    @Override
+    public List<Impairment> impairments() {
+        return impairments;
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.quorlite.etcd.internal.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.replication.Impairment;
 import io.quorlite.server.internal.http.HttpReply;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +47,29 @@ class ProbesTest {
         assertThat(get("/health", Map.of("serializable", List.of("true"))).status())
                 .isEqualTo(200);
         assertThat(get("/livez")).isEqualTo(HttpReply.ok("ok\n"));
+    }
+
+    @Test
+    void stallFailsReadinessButNotLiveness() {
+        source.impairments =
+                List.of(new Impairment(Impairment.Kind.DISK_STALLED, 0, Duration.ZERO, "its disk is stalled"));
+
+        assertThat(get("/readyz").status()).isEqualTo(503);
+        assertThat(get("/readyz").body()).contains("[-]linearizable_read failed: its disk is stalled");
+        assertThat(get("/health").status()).isEqualTo(503);
+        assertThat(get("/health", Map.of("serializable", List.of("true"))).status())
+                .isEqualTo(200);
+        assertThat(get("/livez")).isEqualTo(HttpReply.ok("ok\n"));
+    }
+
+    @Test
+    void blockedPortIsNamedWithoutFailingReadiness() {
+        source.impairments =
+                List.of(new Impairment(Impairment.Kind.PORT_BLOCKED, 2, Duration.ZERO, "cannot connect to n2"));
+
+        assertThat(get("/readyz")).isEqualTo(HttpReply.ok("ok\n"));
+        assertThat(get("/readyz", Map.of("verbose", List.of(""))).body())
+                .contains("[!]peer_link: cannot connect to n2\n");
     }
 
     @Test

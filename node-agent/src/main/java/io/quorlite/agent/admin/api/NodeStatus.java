@@ -3,7 +3,9 @@ package io.quorlite.agent.admin.api;
 import io.quorlite.agent.activity.Fsyncs;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.IndexMemory;
+import io.quorlite.replication.Impairment;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param sqlRoom the SQL storage quota and its usage, or null if there is no quota
  * @param indexMemory the heap usage of the in-memory key index; null if the node runs a release before 0.3
  * @param fsyncs the recent fsyncs of the Raft log; null if the node is starting or runs a release before 0.3
+ * @param impairments the partial failures that the node observes; null if there are none, or if the node runs a release
+ *     before 0.4
  */
 public record NodeStatus(
         String apiVersion,
@@ -48,7 +52,8 @@ public record NodeStatus(
         @Nullable List<DatabaseStatus> databases,
         @Nullable SqlQuotaUsage sqlRoom,
         @Nullable IndexMemory indexMemory,
-        @Nullable Fsyncs fsyncs) {
+        @Nullable Fsyncs fsyncs,
+        @Nullable List<Impaired> impairments) {
     public static final String KIND = "NodeStatus";
 
     /** Creates a status without information on disk space, SQL databases, the key index or fsyncs. */
@@ -104,7 +109,33 @@ public record NodeStatus(
                 null,
                 null,
                 null,
+                null,
                 null);
+    }
+
+    public List<Impaired> impairmentsOrNone() {
+        return impairments == null ? List.of() : impairments;
+    }
+
+    /**
+     * A partial failure of the node's disk, apply thread or link to another member.
+     *
+     * @param kind the name of an {@link Impairment.Kind} in lower case
+     * @param peerId the member at the other end of the link; null if the failure does not concern a link
+     * @param seconds how long the failure has lasted
+     */
+    public record Impaired(String kind, @Nullable String peerId, long seconds, String message) {
+        public static Impaired of(Impairment found) {
+            return new Impaired(
+                    found.kind().name().toLowerCase(Locale.ROOT),
+                    found.peerId() == 0 ? null : NodeRecord.hex(found.peerId()),
+                    found.age().toSeconds(),
+                    found.description());
+        }
+
+        public boolean is(Impairment.Kind wanted) {
+            return kind.equalsIgnoreCase(wanted.name());
+        }
     }
 
     public List<DatabaseStatus> databasesOrNone() {

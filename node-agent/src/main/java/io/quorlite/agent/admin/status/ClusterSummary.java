@@ -107,22 +107,28 @@ final class ClusterSummary {
             BackupStatus backup,
             Instant now) {
         NodeStatus leader = leader(responses);
+        List<NodeStatus> statuses = responses.values().stream()
+                .map(MemberResponse::status)
+                .filter(Objects::nonNull)
+                .toList();
+        PartialFailures partial = new PartialFailures(statuses);
         List<MemberStatus> members = known.stream()
                 .sorted(Comparator.comparing(one -> one.member().name()))
                 .map(one -> member(
-                        one, responses.getOrDefault(one.member().id(), MemberResponse.NOT_ASKED), leader, local, known))
+                        one,
+                        responses.getOrDefault(one.member().id(), MemberResponse.NOT_ASKED),
+                        leader,
+                        local,
+                        known,
+                        partial))
                 .toList();
         List<MemberStatus> voters =
                 members.stream().filter(member -> !member.learner()).toList();
         int healthy = (int)
                 voters.stream().filter(voter -> !voter.state().equals("down")).count();
         Quorum quorum = new Quorum(voters.size(), healthy, voters.size() / 2 + 1);
-        int tolerance = tolerance(voters, quorum, known, responses, local);
+        int tolerance = partial.tolerance(dependable(voters, known, responses, local), quorum.needed());
         List<String> alarms = alarms(responses);
-        List<NodeStatus> statuses = responses.values().stream()
-                .map(MemberResponse::status)
-                .filter(Objects::nonNull)
-                .toList();
         return new ClusterStatus(
                 Configuration.API_VERSION,
                 ClusterStatus.KIND,
@@ -151,6 +157,7 @@ final class ClusterSummary {
                         members,
                         quorum,
                         alarms,
+                        partial.cause(),
                         DiskSpaceWarnings.degraded(responses.values()),
                         local,
                         caValidity.notYetValidMessage(now)),
@@ -161,23 +168,19 @@ final class ClusterSummary {
     }
 
     /**
-     * Returns how many voters may fail while a quorum of voters that serve reads and writes remains. A voter does not count if it is down,
-     * corrupt, out of disk space, far behind, without a leader, or receiving a snapshot.
+     * Returns the IDs of the voters that serve reads and writes. A voter does not count if it is down,
+     * corrupt, stalled, out of disk space, far behind, without a leader, or receiving a snapshot.
      */
-    private static int tolerance(
-            List<MemberStatus> voters,
-            Quorum quorum,
-            List<KnownMember> known,
-            Map<Long, MemberResponse> responses,
-            NodeStatus local) {
+    private static List<String> dependable(
+            List<MemberStatus> voters, List<KnownMember> known, Map<Long, MemberResponse> responses, NodeStatus local) {
         if (local.leaderId() == null || local.alarms().contains("CORRUPT" + UNTIL_DISARMED)) {
-            return 0; // no member accepts a write
+            return List.of(); // no member accepts a write
         }
         Set<String> corrupt = known.stream()
                 .filter(KnownMember::damaged)
                 .map(one -> NodeRecord.hex(one.member().id()))
                 .collect(Collectors.toSet());
-        long dependable = voters.stream()
+        return voters.stream()
                 .filter(voter -> !voter.state().equals("down") && !Boolean.TRUE.equals(voter.copying()))
                 .filter(voter -> {
                     NodeStatus status = responses
@@ -185,15 +188,16 @@ final class ClusterSummary {
                             .status();
                     return status == null ? !corrupt.contains(voter.id()) : serves(status);
                 })
-                .count();
-        return (int) Math.max(0, dependable - quorum.needed());
+                .map(MemberStatus::id)
+                .toList();
     }
 
     private static boolean serves(NodeStatus status) {
         return status.leaderId() != null
                 && status.alarms().stream().noneMatch(alarm -> alarm.startsWith("CORRUPT"))
                 && DiskSpaceWarnings.message(status) == null
-                && !isFarBehind(status);
+                && PartialFailures.stall(status) == null
+                && status.ready();
     }
 
     private static boolean isFarBehind(NodeStatus status) {
@@ -228,13 +232,14 @@ final class ClusterSummary {
             MemberResponse response,
             @Nullable NodeStatus leader,
             NodeStatus local,
-            List<KnownMember> all) {
+            List<KnownMember> all,
+            PartialFailures partial) {
         Member member = known.member();
         String id = NodeRecord.hex(member.id());
         NodeStatus status = response.status();
         NodeRecord nodeRecord = known.nodeRecord();
         NodeStatus.Progress progress = progress(leader, id);
-        Health health = health(known, response, progress, leader, all.size() - 1);
+        Health health = health(known, response, progress, leader, all.size() - 1, partial);
         boolean leads = leader != null ? leader.id().equals(id) : id.equals(local.leaderId());
         return new MemberStatus(
                 id,
@@ -304,7 +309,8 @@ final class ClusterSummary {
             MemberResponse response,
             NodeStatus.@Nullable Progress progress,
             @Nullable NodeStatus leader,
-            int peers) {
+            int peers,
+            PartialFailures partial) {
         NodeStatus status = response.status();
         if (status != null) {
             String disk = DiskSpaceWarnings.message(status);
@@ -323,8 +329,13 @@ final class ClusterSummary {
             if (!status.alarms().isEmpty()) {
                 return new Health("degraded", "alarm: " + String.join(", ", status.alarms()));
             }
+            String stall = PartialFailures.stall(status);
+            String link = partial.link(status);
+            if (stall != null) {
+                return new Health("degraded", stall);
+            }
             if (status.leaderId() == null) {
-                return new Health("degraded", "running, but has no leader");
+                return new Health("degraded", "running, but has no leader" + (link == null ? "" : ", and " + link));
             }
             if (isFarBehind(status)) {
                 return new Health(
@@ -358,9 +369,14 @@ final class ClusterSummary {
                                 + String.join(", ", suspended));
             }
             if (progress != null && progress.copying()) {
-                return new Health("healthy", "receiving a snapshot");
+                return new Health(status.ready() ? "healthy" : "degraded", "receiving a snapshot");
             }
-            return new Health("healthy", known(peers));
+            if (link != null) {
+                return new Health("degraded", link);
+            }
+            return status.ready()
+                    ? new Health("healthy", known(peers))
+                    : new Health("degraded", "serves no requests: a linearizable read did not finish within a second");
         }
         boolean heard =
                 progress != null && progress.silentMillis() != null && progress.silentMillis() < UNREACHABLE_MILLIS;
@@ -440,6 +456,7 @@ final class ClusterSummary {
             List<MemberStatus> members,
             Quorum quorum,
             List<String> alarms,
+            @Nullable String partialFailure,
             @Nullable String fullDisks,
             NodeStatus local,
             @Nullable String notYetValid) {
@@ -448,7 +465,10 @@ final class ClusterSummary {
                 .map(MemberStatus::name)
                 .toList();
         if (!quorum.holds() || local.leaderId() == null) {
-            return noLeader(members, quorum);
+            return noLeader(members, quorum) + (partialFailure == null ? "" : " " + partialFailure + ".");
+        }
+        if (partialFailure != null) {
+            return partialFailure;
         }
         if (notYetValid != null) {
             return notYetValid;
@@ -505,6 +525,9 @@ final class ClusterSummary {
                 .collect(Collectors.joining(", "));
         return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"
                 + (reachable.isEmpty() ? "" : " (" + reachable + ")") + "."
-                + (unreachable.isEmpty() ? " An election is in progress." : " Not reachable: " + unreachable + ".");
+                + (unreachable.isEmpty() ? " An election is in progress." : " Not reachable: " + unreachable + ".")
+                + (quorum.healthy() == 1 && quorum.voters() > 1
+                        ? " If their addresses have changed: node-agent recover set-addresses."
+                        : "");
     }
 }

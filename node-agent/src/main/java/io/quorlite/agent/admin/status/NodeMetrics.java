@@ -11,6 +11,7 @@ import io.quorlite.datastore.DatastoreCounts;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.etcd.EtcdServer;
+import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.ReplicationCounts;
@@ -35,6 +36,7 @@ public final class NodeMetrics {
         certificates(text, node);
         ExternalCertificateReport.metrics(text, node.records(), Instant.now());
         disk(text, node);
+        impairments(text, node);
         IndexMemory index = node.store().indexMemory();
         text.gauge("quorlite_key_index_bytes", "Estimated heap used by the key index and leases, in bytes.")
                 .add(index.usedBytes());
@@ -70,6 +72,34 @@ public final class NodeMetrics {
         text.gauge("quorlite_voters", "Number of voters in the cluster.")
                 .add(members.stream().filter(member -> !member.learner()).count());
         text.gauge("quorlite_term", "Current Raft term.").add(group.term());
+    }
+
+    private static void impairments(MetricsText text, LocalNode node) {
+        List<Impairment> found = node.store().impairments();
+        MetricsText.Metric stalls = text.gauge(
+                "quorlite_stalled_seconds",
+                "Time for which this node's disk, apply thread or log has been stalled, or 0.");
+        for (Impairment.Kind kind : Impairment.Kind.values()) {
+            if (kind.isStall()) {
+                long seconds = found.stream()
+                        .filter(each -> each.kind() == kind)
+                        .mapToLong(each -> each.age().toSeconds())
+                        .sum();
+                stalls.add(seconds, "kind", labelValue(kind));
+            }
+        }
+        MetricsText.Metric links = text.gauge(
+                "quorlite_link_impaired", "Whether this node's link to another member has a problem of this kind.");
+        for (Member member : node.members().all()) {
+            for (Impairment.Kind kind : Impairment.Kind.values()) {
+                if (!kind.isStall()
+                        && member.id() != node.store().recentReplication().memberId()) {
+                    boolean impaired =
+                            found.stream().anyMatch(each -> each.kind() == kind && each.peerId() == member.id());
+                    links.add(impaired, "member", member.name(), "kind", labelValue(kind));
+                }
+            }
+        }
     }
 
     private static void certificates(MetricsText text, LocalNode node) {

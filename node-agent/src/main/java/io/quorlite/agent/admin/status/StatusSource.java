@@ -52,14 +52,14 @@ import org.jspecify.annotations.Nullable;
  * Collects the status of this node and, by querying their admin APIs in parallel, of the other members. Thread-safe.
  */
 public final class StatusSource implements AutoCloseable {
-    private static final Duration MEMBER_TIMEOUT = Duration.ofMillis(1_500);
+    private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(2);
     /**
      * The overall timeout for querying one member's status. Socket timeouts are not enough, because a DNS lookup can
      * hang and cannot be interrupted.
      */
     private static final Duration OVERALL_TIMEOUT = Duration.ofSeconds(4);
 
-    private static final long READ_MILLIS = 500;
+    private static final long READ_MILLIS = 1_000;
     private static final int THREADS = 8;
 
     private final LocalNode node;
@@ -82,11 +82,13 @@ public final class StatusSource implements AutoCloseable {
         this.peerQuery = peerQuery;
     }
 
-    /** Returns this node's own status. Blocks for at most 500 ms. */
+    /** Returns this node's own status. Blocks for at most a second. */
     public NodeStatus local() {
         DatastoreStatus status = node.store().status();
         ReplicationStatus replication = status.replication();
         Instant certificateEnd = node.certificateEnd().get();
+        List<NodeStatus.Impaired> impairments =
+                node.store().impairments().stream().map(NodeStatus.Impaired::of).toList();
         return new NodeStatus(
                 Configuration.API_VERSION,
                 NodeStatus.KIND,
@@ -115,7 +117,8 @@ public final class StatusSource implements AutoCloseable {
                 databases(),
                 sqlQuotaUsage(),
                 node.store().indexMemory(),
-                fsyncs.get());
+                fsyncs.get(),
+                impairments.isEmpty() ? null : impairments);
     }
 
     /** Sets the source of {@link NodeStatus#fsyncs}, which starts later than this object. */

@@ -65,6 +65,7 @@ class DatabaseSummaryTest {
                 List.of(database),
                 null,
                 null,
+                null,
                 null);
     }
 }

@@ -13,6 +13,7 @@ import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.backup.continuous.ContinuousStatus;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.Role;
@@ -39,6 +40,7 @@ class ClusterSummaryTest {
     private NodeStatus.@Nullable Disk disk; // this and the next fields apply to statuses created afterwards
     private @Nullable SqlQuotaUsage sqlRoom;
     private List<String> alarms = List.of();
+    private @Nullable List<NodeStatus.Impaired> impairments;
     private long damaged;
     private @Nullable IndexMemory index;
 
@@ -83,7 +85,8 @@ class ClusterSummaryTest {
                 null,
                 sqlRoom,
                 index,
-                null);
+                null,
+                impairments);
     }
 
     private static String hex(long id) {
@@ -499,5 +502,43 @@ class ClusterSummaryTest {
         assertThat(summary(1, 1).warnings())
                 .singleElement()
                 .satisfies(warning -> assertThat(warning.text()).contains("key index of n1", "NODE_AGENT_HEAP=128m"));
+    }
+
+    /** Returns the summary of three voters led by n1, of which {@code id} reports one impairment. */
+    private ClusterStatus summaryWith(long id, Impairment.Kind kind, long peerId) {
+        voters(3);
+        for (long each = 1; each <= 3; each++) {
+            impairments = each == id
+                    ? List.of(
+                            NodeStatus.Impaired.of(new Impairment(kind, peerId, Duration.ofSeconds(9), "the details")))
+                    : null;
+            answers.put(each, MemberResponse.of(status(each, 1, 1_000, ENDS)));
+        }
+        return summary(1, 1);
+    }
+
+    @Test
+    void stalledDiskIsNamedAndCostsTheFaultTolerance() {
+        ClusterStatus status = summaryWith(3, Impairment.Kind.DISK_STALLED, 0);
+
+        assertThat(status.degraded()).isEqualTo("n3: the details");
+        assertThat(status.members().get(2).isHealthy()).isFalse();
+        assertThat(status.ha()).isFalse();
+    }
+
+    @Test
+    void blockedPortIsNamedButKeepsTheFaultTolerance() {
+        ClusterStatus status = summaryWith(2, Impairment.Kind.PORT_BLOCKED, 1);
+
+        assertThat(status.degraded()).isEqualTo("n2: the details");
+        assertThat(status.ha()).isTrue();
+    }
+
+    @Test
+    void cutLinkBetweenFollowersMeansThatTheLeaderMustNotFail() {
+        ClusterStatus status = summaryWith(2, Impairment.Kind.PEER_UNREACHABLE, 3);
+
+        assertThat(status.degraded()).isEqualTo("n2: the details");
+        assertThat(status.ha()).isFalse();
     }
 }
