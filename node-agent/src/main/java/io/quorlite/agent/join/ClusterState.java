@@ -1,5 +1,6 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.counts.PeerCounts;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
 
@@ -14,6 +15,11 @@ public interface ClusterState {
     /** Returns the size of the data that a joining node will receive, in bytes. */
     long databaseBytes();
 
+    /** Returns the number of bytes that this member has sent to another since it started. */
+    default long sentBytes(long memberId) {
+        return 0;
+    }
+
     static ClusterState of(Datastore store) {
         return new ClusterState() {
             @Override
@@ -24,6 +30,14 @@ public interface ClusterState {
             @Override
             public long leaderId() {
                 return store.status().replication().leaderId();
+            }
+
+            @Override
+            public long sentBytes(long memberId) {
+                return store.counts().replication().peers().stream()
+                        .filter(peer -> peer.memberId() == memberId)
+                        .mapToLong(PeerCounts::sentBytes)
+                        .sum();
             }
 
             @Override

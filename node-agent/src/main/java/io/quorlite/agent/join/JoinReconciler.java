@@ -10,6 +10,7 @@ import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The joining node is added to the Raft group as a learner as soon as it responds.
  *   <li>Its {@link PendingJoin} record is deleted once the node has been assigned a role: voter, or one of the two
  *       learner roles, standby and spare.
- *   <li>If the join's deadline passes first, the node is removed, so that no half-joined member remains. The join then
+ *   <li>If the join's deadline passes first and the node has stopped receiving data, the node is removed, so that no half-joined member remains. The join then
  *       no longer counts as a use of the join token.
  * </ul>
  */
@@ -53,6 +54,7 @@ public final class JoinReconciler implements AutoCloseable {
         private CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
         private long pauseMillis = POLL_MILLIS;
         private long nextMillis;
+        private final JoinProgress progress = new JoinProgress();
     }
 
     private final SystemRecords records;
@@ -103,16 +105,29 @@ public final class JoinReconciler implements AutoCloseable {
             Optional<Member> member = members.all().stream()
                     .filter(each -> each.id() == joining.id())
                     .findFirst();
+            boolean advancing = member.isPresent() && isAdvancing(joining);
             if (member.isPresent() && hasRole(member.get())) {
                 complete(found, joining);
             } else if (!idle(joining)) {
                 continue; // wait for the result of the membership change in flight
-            } else if (clock.millis() > joining.deadline()) {
+            } else if (clock.millis() > joining.deadline() && !advancing) {
                 rollBack(found, joining, member.isPresent());
             } else if (member.isEmpty()) {
                 add(joining);
             }
         }
+    }
+
+    /** Returns whether the node is still receiving data, and its join has not been cancelled. */
+    private boolean isAdvancing(PendingJoin joining) {
+        JoinProgress progress = addAttempts.computeIfAbsent(joining.id(), id -> new AddAttempt()).progress;
+        List<MemberProgress> all = members.progress();
+        long leaderIndex =
+                all.stream().mapToLong(MemberProgress::matchIndex).max().orElse(0);
+        all.stream()
+                .filter(each -> each.memberId() == joining.id())
+                .forEach(node -> progress.observe(node, leaderIndex, state.sentBytes(joining.id()), clock.millis()));
+        return joining.deadline() != 0 && progress.isAdvancing(clock.millis());
     }
 
     private boolean idle(PendingJoin joining) {

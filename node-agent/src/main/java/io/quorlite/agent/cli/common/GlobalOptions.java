@@ -81,4 +81,9 @@ public final class GlobalOptions {
     public String dataDirOption() {
         return dataDirectory == null ? "" : " --data-dir " + SuggestedCommands.quoted(dataDirectory.toString());
     }
+
+    /** Returns whether {@code --timeout} was given. */
+    public boolean hasTimeout() {
+        return timeout != null;
+    }
 }

@@ -38,11 +38,14 @@ final class JoiningNode {
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final Duration STOP = Duration.ofSeconds(20);
     private static final Duration SETTLING = Duration.ofSeconds(5);
+    /** How long after the node last received data a join without {@code --timeout} continues. */
+    private static final Duration STALLED = Duration.ofMinutes(2);
 
     private final AgentCommand command;
     private final DataFolder folder;
     private final ProgressLines progress;
-    private final long deadlineNanos;
+    private long deadlineNanos;
+    private long received; // a number that changes whenever the node receives data
     private final BackgroundProcess background;
     private final AdminClient admin;
     private @Nullable NodeStart started;
@@ -141,9 +144,20 @@ final class JoiningNode {
         }
     }
 
-    private boolean serves() {
+    /** Keeps the default timeout from ending a join that is still receiving the cluster's data over a slow link. */
+    private void extendDeadline(NodeStatus status) throws IOException {
+        long now = status.lastIndex() + SnapshotProgress.in(folder.staging()).bytes();
+        if (now != received && !status.ready() && !command.global.hasTimeout()) {
+            deadlineNanos = Math.max(deadlineNanos, System.nanoTime() + STALLED.toNanos());
+        }
+        received = now;
+    }
+
+    private boolean serves() throws IOException {
         try {
-            return admin.get("/v1/node", NodeStatus.class, CALL).ready();
+            NodeStatus status = admin.get("/v1/node", NodeStatus.class, CALL);
+            extendDeadline(status);
+            return status.ready();
         } catch (AgentException e) {
             return false; // the node is still starting
         }
