@@ -161,6 +161,11 @@ public record DataFolder(Path root) {
         return root.resolve("etcd-command");
     }
 
+    /** Returns the directory of the {@code etcd} command's self-signed {@code client} or {@code peer} certificate. */
+    public Path selfSigned(String side) {
+        return root.resolve("fixtures").resolve(side);
+    }
+
     public Path removedMarker() {
         return root.resolve("removed");
     }

@@ -1,5 +1,6 @@
 package io.quorlite.agent.error;
 
+import io.quorlite.internal.raft.membership.HistoryConflictException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.internal.support.Futures;
@@ -44,7 +45,7 @@ public final class ErrorTranslator {
             if (cause instanceof VersionSkewException) {
                 return ExitCode.VERSION_SKEW;
             }
-            if (cause instanceof RemovedFromClusterException) {
+            if (cause instanceof RemovedFromClusterException || cause instanceof HistoryConflictException) {
                 return ExitCode.CONFLICT; // the systemd unit does not restart the node on this exit code
             }
         }
@@ -60,6 +61,10 @@ public final class ErrorTranslator {
                 text.append(text.isEmpty() ? "" : ": ").append(message);
                 last = message;
             }
+        }
+        if (last.endsWith("Cannot assign requested address")) {
+            text.append(". This host does not have that address. If the addresses of an existing cluster have changed:"
+                    + " node-agent recover set-addresses");
         }
         return text.toString();
     }

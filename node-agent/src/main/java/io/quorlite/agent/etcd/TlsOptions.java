@@ -25,6 +25,7 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.TLS_MAX_VERSION;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.TLS_MIN_VERSION;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.TRUSTED_CA_FILE;
 
+import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.etcd.flags.EtcdFlag;
@@ -160,7 +161,7 @@ record TlsOptions(
     /** Returns the self-signed certificate from the place where etcd keeps it, and creates it if it is missing. */
     private KeyPairFiles selfSigned(FlagValues flags, List<EtcdUrl> urls, Path dataDirectory) throws IOException {
         Duration lifetime = Duration.ofDays(365 * flags.number(SELF_SIGNED_CERT_VALIDITY, 1, 1_000));
-        Path directory = dataDirectory.resolve("fixtures").resolve(side);
+        Path directory = new DataFolder(dataDirectory).selfSigned(side);
         KeyPairFiles files = new KeyPairFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
         if (Files.exists(files.certificate()) && Files.exists(files.key())) {
             return files;

@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,24 @@ public record Peers(String clusterId, List<Peer> others) {
                     .toList();
         } catch (IOException | RuntimeException e) {
             return List.of();
+        }
+    }
+
+    /** Changes the cached addresses of a stopped node's peers, by member ID. The admin ports stay the same. */
+    public static void move(DataFolder folder, Map<Long, PeerAddress> addresses) throws IOException {
+        Peers before = read(folder);
+        List<Peer> moved = new ArrayList<>();
+        for (Peer other : before.others) {
+            PeerAddress peer = addresses.get(Long.parseUnsignedLong(other.id, 16));
+            String admin = peer == null || other.admin == null
+                    ? other.admin
+                    : new PeerAddress(
+                                    peer.host(), PeerAddress.parse(other.admin).port())
+                            .toString();
+            moved.add(new Peer(other.id, other.name, peer == null ? other.peer : peer.toString(), admin));
+        }
+        if (!moved.isEmpty()) {
+            new Peers(before.clusterId, moved).write(folder);
         }
     }
 

@@ -42,15 +42,20 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code recover}: disaster recovery after the quorum has been lost permanently. */
+/** {@code recover}: disaster recovery after the quorum has been lost permanently, or all addresses have changed. */
 @Command(
         name = "recover",
-        description = "Recovers a cluster from a surviving node after quorum has been lost permanently.",
-        subcommands = {RecoverCommand.Inspect.class, RecoverCommand.ForceSingle.class})
+        description = "Recovers a cluster whose quorum is lost permanently, or whose addresses have all changed.",
+        subcommands = {RecoverCommand.Inspect.class, RecoverCommand.ForceSingle.class, SetAddressesCommand.class})
 public final class RecoverCommand extends GroupCommand {
     private static final Duration CALL = Duration.ofSeconds(3);
 
-    private static LogPosition position(AgentCommand command, Path directory) throws IOException {
+    private static LogPosition position(Path directory) throws IOException {
+        requireStopped(directory);
+        return QuorumLoss.inspect(directory);
+    }
+
+    static void requireStopped(Path directory) throws IOException {
         if (new BackgroundProcess(new DataFolder(directory)).process().isPresent()) {
             throw new AgentException(
                     ExitCode.CONFLICT,
@@ -58,7 +63,6 @@ public final class RecoverCommand extends GroupCommand {
                     "The node in " + directory + " is still running.",
                     "Stop it first: node-agent stop --data-dir " + directory);
         }
-        return QuorumLoss.inspect(directory);
     }
 
     /** Returns whether anything accepts TCP connections at the address. */
@@ -78,7 +82,7 @@ public final class RecoverCommand extends GroupCommand {
     static final class Inspect extends AgentCommand {
         @Override
         public ExitCode execute() throws Exception {
-            LogEnd replica = LogEnd.of(position(this, folder().root()));
+            LogEnd replica = LogEnd.of(position(folder().root()));
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "Replica", replica);
             } else {
@@ -148,7 +152,7 @@ public final class RecoverCommand extends GroupCommand {
         @Override
         public ExitCode execute() throws Exception {
             DataFolder folder = folder();
-            LogPosition position = position(this, folder.root());
+            LogPosition position = position(folder.root());
             LogEnd own = LogEnd.of(position);
             List<LogEnd> others = others();
             ProgressLines progress = new ProgressLines(this);
@@ -179,7 +183,7 @@ public final class RecoverCommand extends GroupCommand {
         private List<LogEnd> others() throws IOException {
             List<LogEnd> others = new ArrayList<>();
             for (Path directory : directories) {
-                others.add(LogEnd.of(position(this, directory)));
+                others.add(LogEnd.of(position(directory)));
             }
             for (Path file : positions) {
                 others.add(Json.read(TextFile.read(file), LogEnd.class));

@@ -73,6 +73,10 @@ public final class ConfigSetCommand extends AgentCommand {
         DataFolder folder = folder();
         Path file = options.config == null ? folder.config() : options.config;
         Map<Key, String> wanted = parsed();
+        String advertised = wanted.get(Key.ADVERTISE_HOST);
+        if (advertised != null && !advertised.isEmpty()) {
+            NodeSetup.requireAdvertisable(Key.ADVERTISE_HOST.path(), advertised.replaceAll("[\\[\\]]", ""));
+        }
         Configuration next = Configuration.load(wanted, Map.of(), file);
         NodeSettings.of(next, folder.root(), "", "");
         ConfigFiles.set(file, wanted);

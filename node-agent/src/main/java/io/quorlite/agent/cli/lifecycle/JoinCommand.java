@@ -112,8 +112,10 @@ public final class JoinCommand extends AgentCommand {
         DataFolder folder = folder();
         ProgressLines progress = new ProgressLines(this);
         folder.requireAccess();
-        OldData.finishReplacing(folder);
-        RestoredFolder.finishReplacing(folder);
+        if (!dryRun) {
+            OldData.finishReplacing(folder);
+            RestoredFolder.finishReplacing(folder);
+        }
         folder.requireNotOfEtcd();
         boolean replaces = reset && OldData.exists(folder);
         if (!reset) {

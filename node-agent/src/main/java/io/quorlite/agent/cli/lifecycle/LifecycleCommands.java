@@ -38,17 +38,23 @@ public final class LifecycleCommands {
 
     @Command(name = "start", description = "Starts the node in the background and waits until it is ready.")
     public static final class Start extends AgentCommand {
+        /** The values of {@code --wait}. */
+        enum Wait {
+            READY,
+            NONE
+        }
+
         @Option(
                 names = "--wait",
                 defaultValue = "ready",
                 paramLabel = "LEVEL",
                 description = "The state to wait for: ready (the node serves requests) or none (it has started)"
                         + " (default: ${DEFAULT-VALUE}).")
-        String wait = "ready";
+        Wait wait = Wait.READY;
 
         @Override
         public ExitCode execute() throws Exception {
-            return start(this, !wait.equals("none"));
+            return start(this, wait == Wait.READY);
         }
     }
 

@@ -76,7 +76,7 @@ public final class NodeSetup {
             settings.putIfAbsent(Key.LISTEN_PEER, new PeerAddress(listenHost(host), address.port()).toString());
         }
         host = host.replace("[", "").replace("]", "");
-        requireAddress(host);
+        requireAdvertisable("--advertise", host);
         addressWarning = forwarded ? "" : addressWarning(host);
         settings.put(Key.ADVERTISE_HOST, host);
         String listen = listenHost(host);
@@ -86,18 +86,23 @@ public final class NodeSetup {
     }
 
     /**
-     * Throws if the advertised address is neither an IP address nor a host name. This is checked before any file is
-     * created, because peers connect to the address, and certificates and join tokens contain it.
+     * Throws unless other hosts can connect to {@code host}: it must be a host name or the IP address of one host. This
+     * is checked before any file is changed, because certificates and join tokens contain the address.
+     *
+     * @param option names the source of the address in the error message
      */
-    private static void requireAddress(String host) throws IOException {
+    public static void requireAdvertisable(String option, String host) throws IOException {
         boolean name = IpLiteral.parse(host).isEmpty();
-        if (name && (host.matches("[0-9.]+") || !isHostName(host))) {
+        InetAddress literal = name ? null : InetAddress.getByName(host);
+        boolean malformed = name && (host.matches("[0-9.]+") || !isHostName(host));
+        if (malformed || (literal != null && (literal.isAnyLocalAddress() || literal.isMulticastAddress()))) {
             throw new AgentException(
                     ExitCode.USAGE,
                     "ADVERTISE",
-                    "--advertise: '" + host + "' is neither an IP address nor a host name.",
-                    "Specify an address at which other nodes can reach this host, such as --advertise "
-                            + hostAddress());
+                    option + ": '" + host + "' is "
+                            + (malformed ? "neither an IP address nor a host name." : "not the address of one host."),
+                    "Specify an address at which other nodes can reach that node. An address of this host is "
+                            + hostAddress() + ".");
         }
     }
 
@@ -141,7 +146,7 @@ public final class NodeSetup {
      * Returns the listen address for an advertised host. A local IP address is used as is, so that several nodes can
      * share a machine. A host name or a non-local IP address gives {@code 0.0.0.0}.
      */
-    private static String listenHost(String host) throws IOException {
+    public static String listenHost(String host) throws IOException {
         boolean literal = IpLiteral.parse(host).isPresent();
         if (literal) {
             InetAddress address = InetAddress.getByName(host);
