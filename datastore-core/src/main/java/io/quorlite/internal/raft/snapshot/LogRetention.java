@@ -5,7 +5,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Delays Raft log compaction while a follower has not reached the index of the last Raft snapshot, provided that the
+ * Delays Raft log compaction while a follower has not passed the index of the last Raft snapshot, provided that the
  * follower is connected or is receiving a snapshot. Without the delay that follower would need another snapshot, and
  * under load it would never catch up. A continuous backup that has not uploaded those entries delays the compaction too, within lower limits. Confined to the apply thread.
  *

@@ -80,8 +80,9 @@ public final class FollowerProgress {
     }
 
     /**
-     * Returns whether a follower that responded within the last minute has a match index below {@code index}. Returns
-     * false if this member is not the leader.
+     * Returns whether a follower that responded within the last minute still needs the entry at {@code index}. A
+     * follower whose log ends there does, because the next AppendEntries request names that entry's term. Returns false if
+     * this member is not the leader.
      *
      * @param includeDisconnected whether all disconnected followers count; if false, a disconnected follower counts
      *     only if it was sent a snapshot in this term
@@ -94,7 +95,7 @@ public final class FollowerProgress {
         for (Member member : members) {
             PeerResponses.View seen = responses.view(member.id(), view.term());
             if (member.id() != selfId
-                    && seen.matchIndex() < index
+                    && seen.matchIndex() <= index
                     && seen.respondedWithin(RESTART_MILLIS_MAX)
                     && (includeDisconnected || seen.snapshotSent() || isConnected(member.id()))) {
                 return true;
