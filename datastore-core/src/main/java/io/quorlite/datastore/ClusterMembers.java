@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The API for Raft membership changes, one member at a time.
@@ -48,6 +49,22 @@ public interface ClusterMembers {
      * removed from the cluster. The cleanup also runs for members that were removed before this call.
      */
     default void clearWithMember(MemberBelongings belongings) {}
+
+    /**
+     * Sets the source of this member's status, which other members fetch with {@link #statusOf}. The application
+     * chooses the format.
+     *
+     * @param status called on a network thread, so it must not block
+     */
+    default void publishStatus(Supplier<CompletableFuture<byte[]>> status) {}
+
+    /**
+     * Fetches the status that another member {@linkplain #publishStatus publishes}. The result is empty if that member
+     * publishes none. The future fails if that member is unreachable, or does not respond within two seconds.
+     */
+    default CompletableFuture<byte[]> statusOf(long memberId) {
+        return CompletableFuture.completedFuture(new byte[0]);
+    }
 
     /** Returns each member's replication progress, or an empty list if this member is not the leader. */
     List<MemberProgress> progress();

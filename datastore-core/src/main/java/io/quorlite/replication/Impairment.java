@@ -17,7 +17,7 @@ public record Impairment(Kind kind, long peerId, Duration age, String descriptio
         DISK_STALLED,
         /** Applying a batch of committed entries has not finished. */
         APPLY_STALLED,
-        /** A leader is known, but no quorum acknowledges the entries in this member's log. */
+        /** A leader is known, but the entries in this member's log are not committed, or this member does not learn it. */
         COMMIT_STALLED,
         /** This member cannot connect to the peer's port, and uses the connection that the peer has opened. */
         PORT_BLOCKED,

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -81,6 +82,22 @@ public interface Replication extends AutoCloseable {
      */
     default boolean isTransferring() {
         return false;
+    }
+
+    /**
+     * Sets the source of this member's status, which other members fetch with {@link #statusOf}. The application
+     * chooses the format.
+     *
+     * @param status called on a network thread, so it must not block
+     */
+    default void publishStatus(Supplier<CompletableFuture<byte[]>> status) {}
+
+    /**
+     * Fetches the status that another member {@linkplain #publishStatus publishes}. The result is empty if that member
+     * publishes none. The future fails if that member is unreachable, or does not respond within two seconds.
+     */
+    default CompletableFuture<byte[]> statusOf(long memberId) {
+        return CompletableFuture.completedFuture(new byte[0]);
     }
 
     /** Returns each member's replication progress, or an empty list if this member is not the leader. */

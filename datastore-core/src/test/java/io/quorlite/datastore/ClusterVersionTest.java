@@ -18,9 +18,7 @@ import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
-import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,21 +96,16 @@ class ClusterVersionTest {
 
     @Test
     @Full
-    void connectionFailsWithRetryableStateUntilAllInitialMembersHaveStarted() throws Exception {
+    void quorumOfInitialMembersServesSql() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {})) {
             Datastore first = cluster.start(0);
             cluster.start(1);
-            await("a leader", () -> first.status().replication().leaderId() != 0);
-            DataSource database = first.databases().dataSource("app");
-
-            assertThatThrownBy(database::getConnection)
-                    .isInstanceOfSatisfying(
-                            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("08001"))
-                    .hasMessageContaining("start them all and retry");
-
-            cluster.start(2);
             await("the cluster's version", () -> first.version().isAtLeast(0, 2));
-            database.getConnection().close();
+            first.databases().dataSource("app").getConnection().close();
+
+            Datastore late = cluster.start(2);
+            await("the late founder's version", () -> late.version().isAtLeast(0, 2));
+            late.databases().dataSource("app").getConnection().close();
         }
     }
 

@@ -37,6 +37,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,7 @@ public final class RaftReplication implements Replication {
     private final PeerTransportConfig transportConfig;
     private final RaftEnvironment environment;
     private final CommittedLog committed = new CommittedLog();
+    private final StatusExchange statuses = new StatusExchange();
     private volatile @Nullable RaftMember member;
     private @Nullable Replica replica;
     private boolean closed;
@@ -160,6 +162,7 @@ public final class RaftReplication implements Replication {
                         failures);
                 network = new RaftMember.Network(
                         environment.transports().create(transportConfig, book, incarnations), incarnations);
+                statuses.serve(network.transport());
             }
             RaftMember starting = new RaftMember(
                     config,
@@ -334,6 +337,17 @@ public final class RaftReplication implements Replication {
     public List<Impairment> impairments() {
         RaftMember running = member;
         return running == null || running.failed() ? List.of() : running.impairments();
+    }
+
+    @Override
+    public void publishStatus(Supplier<CompletableFuture<byte[]>> status) {
+        statuses.publish(status);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> statusOf(long memberId) {
+        PeerTransport transport = transport();
+        return transport == null ? Replication.super.statusOf(memberId) : StatusExchange.fetch(transport, memberId);
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Implements {@link ClusterMembers} on the Raft group. Thread-safe. */
 final class GroupMembers implements ClusterMembers {
@@ -60,6 +61,16 @@ final class GroupMembers implements ClusterMembers {
     @Override
     public void clearWithMember(MemberBelongings belongings) {
         former.addCleanup(belongings);
+    }
+
+    @Override
+    public void publishStatus(Supplier<CompletableFuture<byte[]>> status) {
+        replication.publishStatus(status);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> statusOf(long memberId) {
+        return replication.statusOf(memberId);
     }
 
     @Override

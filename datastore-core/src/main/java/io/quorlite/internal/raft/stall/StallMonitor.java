@@ -161,7 +161,8 @@ public final class StallMonitor {
             found.add(stall(
                     Kind.COMMIT_STALLED,
                     commitMillis,
-                    "its log is stalled: no quorum has acknowledged entry " + (committed + 1)));
+                    "its log is stalled: entry " + (committed + 1) + " has waited for "
+                            + (engine.leadsNow() ? "a quorum" : "the leader's commit")));
         }
         if (links != null) {
             links.observe(found);

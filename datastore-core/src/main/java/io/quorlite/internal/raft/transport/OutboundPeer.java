@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -60,6 +61,7 @@ final class OutboundPeer implements PeerConnection.Owner {
     private final PeerEvents events;
     private final PeerTraffic traffic;
     private final String name;
+    private final SegmentSize segments = new SegmentSize(Epoll.isAvailable());
 
     private volatile @Nullable PeerConnection connection;
     private volatile boolean kept;
@@ -213,18 +215,30 @@ final class OutboundPeer implements PeerConnection.Owner {
                         ctx.close();
                     }
                 });
+        if (segments.isSmall()) {
+            bootstrap.option(SegmentSize.OPTION, SegmentSize.SMALL_BYTES);
+        }
+        long dialedNanos = System.nanoTime();
         var connecting = bootstrap.connect(resolved);
         dialing = connecting.channel();
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
+                segments.reset();
                 outcome.completeExceptionally(done.cause());
             }
         });
         outcome.whenComplete((established, problem) -> {
             dialing = null;
-            if (established != null) {
+            long nanos = System.nanoTime() - dialedNanos;
+            if (established != null && state == State.DIALING && !segments.accepts(nanos)) {
+                established.close("reconnecting with full TCP segments");
+                pause(0);
+            } else if (established != null) {
                 established(address, established);
             } else {
+                if (connecting.isSuccess() && TimeUnit.NANOSECONDS.toMillis(nanos) >= config.handshakeTimeoutMillis()) {
+                    segments.hung();
+                }
                 failed(address.toString(), problem);
             }
         });
@@ -242,6 +256,15 @@ final class OutboundPeer implements PeerConnection.Owner {
         reportedRefusal = null;
         if (shortConnections < SHORT_CONNECTIONS_LOGGED) {
             LOG.info("{} connected to {} at {}", MemberIds.text(config.memberId()), name, address);
+        }
+        if (segments.isSmall()) {
+            LOG.warn(
+                    "{} limits its packets to {} at {} to {} bytes of data, because a connection hung while small packets"
+                            + " passed. If this recurs, check the MTU of the path",
+                    MemberIds.text(config.memberId()),
+                    name,
+                    address,
+                    SegmentSize.SMALL_BYTES);
         }
         events.publish(listener -> listener.connected(memberId));
     }
@@ -288,6 +311,11 @@ final class OutboundPeer implements PeerConnection.Owner {
             return;
         }
         traffic.failed();
+        if (reason.equals(PeerConnection.TIMED_OUT)) {
+            segments.hung();
+        } else if (System.nanoTime() - connectedAtNanos > STABLE_NANOS) {
+            segments.reset();
+        }
         reportedDown = true;
         if (System.nanoTime() - connectedAtNanos > STABLE_NANOS) {
             delayMillis = config.reconnectDelayMinMillis();

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 final class PeerConnection extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
+    /** The reason for closing a connection on which the peer has stopped responding. */
+    static final String TIMED_OUT = "keep-alive timeout: no data was received from the peer";
+
     private static final long PING = 0;
 
     /** The size up to which a response is urgent, and may be queued even if the send queue is full. */
@@ -109,9 +112,9 @@ final class PeerConnection extends ByteToMessageDecoder {
         return certificate;
     }
 
-    /** Returns whether the peer has sent data within the silence timeout. May be called from any thread. */
-    boolean isResponsive() {
-        return System.nanoTime() - receivedNanos < TimeUnit.MILLISECONDS.toNanos(config.silenceTimeoutMillis());
+    /** Returns the time since the peer last sent data, in milliseconds. May be called from any thread. */
+    long silentMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - receivedNanos);
     }
 
     /** Sends a request. The payload is serialised before this method returns. */
@@ -165,10 +168,11 @@ final class PeerConnection extends ByteToMessageDecoder {
      */
     void reply(int kind, int flags, long requestId, FrameBody body) {
         int frameBytes = Frame.HEADER_BYTES + body.bytes();
+        boolean urgent = frameBytes <= SHORT_REPLY_BYTES || PeerKinds.isUrgent(kind);
         if (frameBytes > config.frameBytesMax() || frameBytes < 0) {
             replyWithError(kind, requestId, "the response exceeds the maximum frame size");
-        } else if (reserve(frameBytes, frameBytes <= SHORT_REPLY_BYTES)) {
-            queue.add(encode(kind, flags, requestId, body, frameBytes), frameBytes <= SHORT_REPLY_BYTES, null);
+        } else if (reserve(frameBytes, urgent)) {
+            queue.add(encode(kind, flags, requestId, body, frameBytes), urgent, null);
         } else if (frameBytes > SHORT_REPLY_BYTES) {
             replyWithError(kind, requestId, "the response was dropped because the send queue is full");
         } else {
@@ -326,7 +330,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         switch (keepAlive.tick(queue.flushedBytes())) {
             case ASK -> ping();
             case GONE -> {
-                close("keep-alive timeout: no data was received from the peer");
+                close(TIMED_OUT);
                 return;
             }
             case FINE -> {

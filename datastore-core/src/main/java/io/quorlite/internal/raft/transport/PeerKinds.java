@@ -32,13 +32,16 @@ public final class PeerKinds {
     /** The request type with which a stalled leader queries the condition of another voter. */
     public static final int CONDITION = 66;
 
+    /** The request type with which a member fetches the status that another member's application publishes. */
+    public static final int STATUS = 67;
+
     /** The exclusive upper bound of request type numbers, which are sent as one byte. */
     public static final int LIMIT = 256;
 
     private PeerKinds() {}
 
-    /** Returns whether all requests of this kind may overtake waiting bulk data. */
+    /** Returns whether all requests and responses of this kind may overtake waiting bulk data. */
     static boolean isUrgent(int kind) {
-        return kind == BARRIER || kind == INCARNATIONS || kind == CONDITION;
+        return kind == BARRIER || kind == INCARNATIONS || kind == CONDITION || kind == STATUS;
     }
 }

@@ -228,11 +228,17 @@ public class PeerTransport implements AutoCloseable {
     private @Nullable PeerConnection route(long memberId) {
         OutboundPeer peer = peer(memberId);
         PeerConnection dialed = peer.connection();
-        if (dialed != null) {
+        if (dialed == null) {
+            peer.wake();
+            return responsiveInbound(memberId);
+        }
+        long silentMillis = dialed.silentMillis();
+        if (silentMillis < config.silenceTimeoutMillis() * 3L / 4) {
             return dialed;
         }
-        peer.wake();
-        return responsiveInbound(memberId);
+        // The connection is about to time out, and would take the request with it.
+        PeerConnection accepted = responsiveInbound(memberId);
+        return accepted != null && accepted.silentMillis() < silentMillis / 2 ? accepted : dialed;
     }
 
     /**
@@ -241,7 +247,7 @@ public class PeerTransport implements AutoCloseable {
      */
     private @Nullable PeerConnection responsiveInbound(long memberId) {
         PeerConnection accepted = inbound.connection(memberId);
-        return accepted != null && accepted.isResponsive() ? accepted : null;
+        return accepted != null && accepted.silentMillis() < config.silenceTimeoutMillis() ? accepted : null;
     }
 
     /** Returns whether requests can be sent to the member, on a connection that either side has dialed. */

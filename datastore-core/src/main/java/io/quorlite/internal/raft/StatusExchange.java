@@ -1,0 +1,46 @@
+package io.quorlite.internal.raft;
+
+import io.quorlite.internal.raft.transport.PeerKinds;
+import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.raft.transport.PeerUnavailableException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Lets members fetch each other's status over their Raft connections. The application supplies the status, and
+ * replication does not interpret it. Thread-safe.
+ */
+final class StatusExchange {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final byte[] NONE = new byte[0];
+
+    private volatile Supplier<CompletableFuture<byte[]>> source = () -> CompletableFuture.completedFuture(NONE);
+
+    void publish(Supplier<CompletableFuture<byte[]>> status) {
+        source = status;
+    }
+
+    /** Makes the transport respond to other members' queries. */
+    void serve(PeerTransport transport) {
+        transport.handle(PeerKinds.STATUS, (from, request, reply) -> {
+            var unused = source.get().whenComplete((status, failure) -> {
+                if (failure == null) {
+                    reply.send(status);
+                } else {
+                    reply.fail("cannot collect the status: " + failure);
+                }
+            });
+        });
+    }
+
+    /** Fetches a member's status, which is empty if the member publishes none or runs release 0.3. */
+    static CompletableFuture<byte[]> fetch(PeerTransport transport, long memberId) {
+        return transport
+                .call(memberId, PeerKinds.STATUS, NONE, TIMEOUT)
+                .exceptionallyCompose(failure -> failure instanceof PeerUnavailableException unavailable
+                                && unavailable.reason() == PeerUnavailableException.Reason.UNHANDLED
+                        ? CompletableFuture.completedFuture(NONE)
+                        : CompletableFuture.failedFuture(failure));
+    }
+}
