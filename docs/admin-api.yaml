@@ -1608,7 +1608,7 @@ components:
           type: string
           description: The member at the other end of the link. Absent for a stall.
         seconds:
-          type: integer
+          $ref: '#/components/schemas/Int64'
           description: How long the failure has lasted.
         message: {type: string}
     Addresses:

@@ -76,7 +76,8 @@ final class ClusterSummary {
         }
     }
 
-    /** The result of querying a member's status: either the status or the reason why the query failed. */
+    /** The result of querying a member's status: the status, the reason why the query failed, or both if the
+     * status came over the peer connection instead. */
     record MemberResponse(@Nullable NodeStatus status, String failure) {
         static final MemberResponse NOT_ASKED = new MemberResponse(null, "");
 
@@ -158,6 +159,7 @@ final class ClusterSummary {
                         quorum,
                         alarms,
                         partial.cause(),
+                        leader != null,
                         DiskSpaceWarnings.degraded(responses.values()),
                         local,
                         caValidity.notYetValidMessage(now)),
@@ -169,7 +171,8 @@ final class ClusterSummary {
 
     /**
      * Returns the IDs of the voters that serve reads and writes. A voter does not count if it is down,
-     * corrupt, stalled, out of disk space, far behind, without a leader, or receiving a snapshot.
+     * corrupt, stalled, out of disk space, far behind, without a leader, or receiving a snapshot, or if its
+     * status could not be queried.
      */
     private static List<String> dependable(
             List<MemberStatus> voters, List<KnownMember> known, Map<Long, MemberResponse> responses, NodeStatus local) {
@@ -183,10 +186,11 @@ final class ClusterSummary {
         return voters.stream()
                 .filter(voter -> !voter.state().equals("down") && !Boolean.TRUE.equals(voter.copying()))
                 .filter(voter -> {
-                    NodeStatus status = responses
-                            .getOrDefault(Long.parseUnsignedLong(voter.id(), 16), MemberResponse.NOT_ASKED)
-                            .status();
-                    return status == null ? !corrupt.contains(voter.id()) : serves(status);
+                    MemberResponse response =
+                            responses.getOrDefault(Long.parseUnsignedLong(voter.id(), 16), MemberResponse.NOT_ASKED);
+                    return response.status() == null
+                            ? response.failure().isEmpty() && !corrupt.contains(voter.id())
+                            : serves(response.status());
                 })
                 .map(MemberStatus::id)
                 .toList();
@@ -304,6 +308,10 @@ final class ClusterSummary {
             "its data is corrupt and is being replaced by a snapshot from another node; it votes but"
                     + " serves no requests");
 
+    private static Health withoutAdminApi(MemberResponse response) {
+        return new Health("degraded", "replicating, but its admin API is not reachable: " + response.failure());
+    }
+
     private static Health health(
             KnownMember known,
             MemberResponse response,
@@ -374,6 +382,9 @@ final class ClusterSummary {
             if (link != null) {
                 return new Health("degraded", link);
             }
+            if (!response.failure().isEmpty()) {
+                return withoutAdminApi(response);
+            }
             return status.ready()
                     ? new Health("healthy", known(peers))
                     : new Health("degraded", "serves no requests: a linearizable read did not finish within a second");
@@ -384,9 +395,7 @@ final class ClusterSummary {
             return BEING_REBUILT; // a member that is rebuilt at startup does not serve its admin API yet
         }
         if (heard) {
-            return response.failure().isEmpty()
-                    ? new Health("healthy", known(peers))
-                    : new Health("degraded", "replicating, but its admin API is not reachable: " + response.failure());
+            return response.failure().isEmpty() ? new Health("healthy", known(peers)) : withoutAdminApi(response);
         }
         if (!response.failure().isEmpty()) {
             return new Health("down", "not reachable: " + response.failure());
@@ -457,6 +466,7 @@ final class ClusterSummary {
             Quorum quorum,
             List<String> alarms,
             @Nullable String partialFailure,
+            boolean anyMemberLeads,
             @Nullable String fullDisks,
             NodeStatus local,
             @Nullable String notYetValid) {
@@ -464,7 +474,8 @@ final class ClusterSummary {
                 .filter(member -> member.state().equals("down"))
                 .map(MemberStatus::name)
                 .toList();
-        if (!quorum.holds() || local.leaderId() == null) {
+        boolean onlyHere = anyMemberLeads && PartialFailures.stall(local) != null; // a stalled node knows no leader
+        if (!quorum.holds() || (local.leaderId() == null && !onlyHere)) {
             return noLeader(members, quorum) + (partialFailure == null ? "" : " " + partialFailure + ".");
         }
         if (partialFailure != null) {

@@ -12,6 +12,7 @@ import io.quorlite.agent.backup.continuous.ContinuousStatus;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.http.Json;
 import io.quorlite.agent.join.AttributeRecords;
 import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.datastore.DatabaseStatus;
@@ -24,12 +25,9 @@ import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationStatus;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,6 +63,7 @@ public final class StatusSource implements AutoCloseable {
     private final LocalNode node;
     private final @Nullable PeerQuery peerQuery;
     private final ExecutorService callers = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("status"));
+    private final ExecutorService responder = Executors.newFixedThreadPool(2, DaemonThreads.named("status-reply"));
     private volatile Supplier<@Nullable Fsyncs> fsyncs = () -> null;
 
     /** Queries another member's status through its peer port. Blocks. */
@@ -80,6 +79,9 @@ public final class StatusSource implements AutoCloseable {
     public StatusSource(LocalNode node, @Nullable PeerQuery peerQuery) {
         this.node = node;
         this.peerQuery = peerQuery;
+        node.members()
+                .publishStatus(() -> CompletableFuture.supplyAsync(
+                        () -> Json.write(local()).getBytes(StandardCharsets.UTF_8), responder));
     }
 
     /** Returns this node's own status. Blocks for at most a second. */
@@ -186,7 +188,7 @@ public final class StatusSource implements AutoCloseable {
             } else {
                 pending.put(
                         member.id(),
-                        query(member, nodeRecord, local)
+                        query(member, nodeRecord)
                                 .completeOnTimeout(
                                         ClusterSummary.MemberResponse.failed("timeout"),
                                         OVERALL_TIMEOUT.toMillis(),
@@ -229,61 +231,54 @@ public final class StatusSource implements AutoCloseable {
                         .orElse(ClusterSummary.Validity.ALWAYS);
     }
 
-    /**
-     * Checks whether a member without an admin API is running, by opening a TCP connection to its peer address. The
-     * leader skips this check, because replication already tells it which members are reachable.
-     */
-    private CompletableFuture<ClusterSummary.MemberResponse> probePeerPort(Member member, NodeStatus local) {
-        if (local.leads()) {
-            return CompletableFuture.completedFuture(ClusterSummary.MemberResponse.NOT_ASKED);
-        }
-        PeerAddress address = member.peerAddress();
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try (Socket socket = new Socket()) {
-                        socket.connect(
-                                new InetSocketAddress(address.host(), address.port()), (int) MEMBER_TIMEOUT.toMillis());
-                        return ClusterSummary.MemberResponse.NOT_ASKED;
-                    } catch (SocketTimeoutException e) {
-                        return ClusterSummary.MemberResponse.failed("timeout");
-                    } catch (IOException e) {
-                        return ClusterSummary.MemberResponse.failed("cannot connect to " + address);
-                    }
-                },
-                callers);
+    /** Queries a member over its peer connection. */
+    private CompletableFuture<ClusterSummary.MemberResponse> queryOverRaft(Member member) {
+        return node.members()
+                .statusOf(member.id())
+                .thenApply(status -> status.length == 0
+                        ? ClusterSummary.MemberResponse.NOT_ASKED
+                        : ClusterSummary.MemberResponse.of(
+                                Json.read(new String(status, StandardCharsets.UTF_8), NodeStatus.class)))
+                .exceptionally(failure -> ClusterSummary.MemberResponse.failed(
+                        "no response on the peer connection to " + member.peerAddress()));
     }
 
-    private CompletableFuture<ClusterSummary.MemberResponse> query(
-            Member member, @Nullable NodeRecord nodeRecord, NodeStatus local) {
+    private CompletableFuture<ClusterSummary.MemberResponse> query(Member member, @Nullable NodeRecord nodeRecord) {
         PeerQuery query = peerQuery;
         if (query != null) {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        try {
-                            return ClusterSummary.MemberResponse.of(query.statusOf(member));
-                        } catch (IOException | AgentException e) {
-                            return ClusterSummary.MemberResponse.failed(ErrorTranslator.describe(e));
-                        }
-                    },
-                    callers);
+            return withFallback(member, () -> {
+                try {
+                    return ClusterSummary.MemberResponse.of(query.statusOf(member));
+                } catch (IOException | AgentException e) {
+                    return ClusterSummary.MemberResponse.failed(ErrorTranslator.describe(e));
+                }
+            });
         }
         if (nodeRecord == null || nodeRecord.admin() == null || node.tls() == null) {
-            return probePeerPort(member, local);
+            return queryOverRaft(member);
         }
         AdminClient client = new AdminClient(Endpoint.parse("https://" + nodeRecord.admin()), node.tls());
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return ClusterSummary.MemberResponse.of(
-                                client.get("/v1/node", NodeStatus.class, MEMBER_TIMEOUT));
-                    } catch (AgentException e) {
-                        String message = String.valueOf(e.getMessage());
-                        int reason = message.indexOf("not reachable: ");
-                        String brief = reason >= 0 ? message.substring(reason + "not reachable: ".length()) : message;
-                        return ClusterSummary.MemberResponse.failed(e.code().equals("TIMEOUT") ? "timeout" : brief);
-                    }
-                },
-                callers);
+        return withFallback(member, () -> {
+            try {
+                return ClusterSummary.MemberResponse.of(client.get("/v1/node", NodeStatus.class, MEMBER_TIMEOUT));
+            } catch (AgentException e) {
+                String message = String.valueOf(e.getMessage());
+                int reason = message.indexOf("not reachable: ");
+                String brief = reason >= 0 ? message.substring(reason + "not reachable: ".length()) : message;
+                return ClusterSummary.MemberResponse.failed(e.code().equals("TIMEOUT") ? "timeout" : brief);
+            }
+        });
+    }
+
+    /** Runs a blocking query. If that fails, asks over the peer connection, which may work in the other direction. */
+    private CompletableFuture<ClusterSummary.MemberResponse> withFallback(
+            Member member, Supplier<ClusterSummary.MemberResponse> query) {
+        return CompletableFuture.supplyAsync(query, callers)
+                .thenCompose(first -> first.status() != null
+                        ? CompletableFuture.completedFuture(first)
+                        : queryOverRaft(member)
+                                .thenApply(
+                                        second -> new ClusterSummary.MemberResponse(second.status(), first.failure())));
     }
 
     private @Nullable NodeRecord nodeRecord(long memberId) {
@@ -296,5 +291,6 @@ public final class StatusSource implements AutoCloseable {
     @Override
     public void close() {
         callers.shutdownNow();
+        responder.shutdownNow();
     }
 }

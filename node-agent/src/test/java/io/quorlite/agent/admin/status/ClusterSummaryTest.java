@@ -1,5 +1,7 @@
 package io.quorlite.agent.admin.status;
 
+import io.quorlite.internal.raft.log.Disk;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
@@ -232,7 +234,7 @@ class ClusterSummaryTest {
         assertThat(summary(1, 0).faultTolerance()).isZero();
         assertThat(summary(1, 0).degraded())
                 .isEqualTo("No leader: 1 of 3 voters reachable (n1). Not reachable: n2 (timeout), n3 (TLS: expired"
-                        + " certificate).");
+                        + " certificate). If their addresses have changed: node-agent recover set-addresses.");
     }
 
     @Test
