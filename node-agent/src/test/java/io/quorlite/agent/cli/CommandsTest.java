@@ -10,6 +10,7 @@ import io.quorlite.agent.cli.lifecycle.TokenText;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
+import io.quorlite.agent.node.JoinTicket;
 import io.quorlite.agent.pki.SpkiPin;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.internal.storage.directory.DirectoryLock;
@@ -82,6 +83,9 @@ class CommandsTest {
             2 | init --name узел                        | must consist of 1 to 64 ASCII letters
             2 | run --name узел                         | must consist of 1 to 64 ASCII letters
             2 | init --advertise 127.0.0.999            | --advertise: '127.0.0.999' is neither an IP address nor
+            2 | init --advertise 0.0.0.0                | --advertise: '0.0.0.0' is not the address of one host
+            2 | init --advertise ::                     | is not the address of one host
+            2 | start --wait banana                     | expected one of
             3 | member list                             | 'member list' is an alias for 'node-agent members'
             3 | endpoint status                         | 'endpoint status' is an alias for 'node-agent status'
             2 | etcd leave me                           | 'etcd leave' is an alias for 'node-agent leave'
@@ -189,6 +193,34 @@ class CommandsTest {
         assertThat(err.toString())
                 .contains("is already a member of that cluster", "Start it: node-agent start --data-dir " + folder)
                 .doesNotContain("--reset");
+    }
+
+    @Test
+    void joinDryRunDoesNotFinishAnInterruptedReplacement() throws Exception {
+        DataFolder node = new DataFolder(folder.resolve("node"));
+        DataFolder staging = OldData.stagingFolder(node);
+        Files.createDirectory(staging.root());
+        new JoinTicket("9d00112233445566", "0000000000000002").write(staging);
+        JoinToken token = JoinToken.generate(
+                new SecureRandom(),
+                0x9d00112233445566L,
+                List.of(new SpkiPin(Bytes.wrap(new byte[SpkiPin.LENGTH]))),
+                null,
+                Instant.ofEpochSecond(4_000_000_000L),
+                List.of(new PeerAddress("127.0.0.1", 1)));
+
+        run(
+                Map.of(),
+                "join",
+                token.text(),
+                "--dry-run",
+                "--timeout",
+                "1s",
+                "--data-dir",
+                node.root().toString());
+
+        assertThat(node.root()).doesNotExist();
+        assertThat(staging.root()).isNotEmptyDirectory();
     }
 
     /** The token's cluster is unreachable, so the directory must stay untouched. */

@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,19 @@ class AdmissionsTest {
         assertThat(attributes(42).wish()).as("no vote before it is promoted").isEqualTo(Role.SPARE);
         assertThat(voter.invitation().memberId()).isEqualTo(43);
         assertThat(attributes(43).wish()).isNull();
+    }
+
+    @Test
+    void revokedTokenGivesUpItsSlot() {
+        List<JoinToken> tokens = Stream.generate(cluster::token).limit(256).toList();
+        assertThatThrownBy(cluster::token).hasMessageContaining("limit of 256 join tokens");
+
+        cluster.admissions.tokens().revoke(tokens.get(7).id());
+
+        assertThat(cluster.joiningNode("n2", "10.0.0.12:2380").join(cluster.token()))
+                .isNotNull();
+        assertThat(cluster.admissions.tokens().get(tokens.get(0).id()).isUsable(cluster.now.instant()))
+                .isTrue();
     }
 
     @Test
