@@ -70,7 +70,7 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /** Returns the JDBC URL of an SQL database on this node. */
-    String databaseUrl(String database) {
+    public String databaseUrl(String database) {
         return "jdbc:quorlite://" + host + ":" + port + "/" + database + (keys == null ? "" : "?" + keys.options());
     }
 

@@ -45,7 +45,6 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
      * @param rate the maximum calls per second of all workers together
      * @param joining whether the cluster is created with {@code init} and {@code join}, which allows membership
      *     changes; it then uses TLS, so link faults are unavailable
-     * @param commands whether {@link #command} is used, which needs a short path for the nodes' sockets
      * @param javaOptions additional JVM options by node index; empty for none
      */
     public record Plan(
@@ -57,15 +56,10 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
             boolean clocks,
             int rate,
             boolean joining,
-            boolean commands,
             List<String> javaOptions) {
         public Plan {
             options = List.copyOf(options);
             javaOptions = List.copyOf(javaOptions);
-        }
-
-        boolean usesSockets() {
-            return joining || commands;
         }
     }
 
@@ -86,7 +80,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         this.rateLimiter = new RateLimiter(plan.rate());
         wallClocks = plan.clocks() ? WallClock.compile(plan.folder()) : plan.folder();
         Runtime.getRuntime().addShutdownHook(shutdownHook);
-        dataParent = plan.usesSockets() ? temporaryHome() : plan.folder().resolve("data");
+        dataParent = temporaryHome();
         if (plan.joining()) {
             network = null;
             String addresses = MembershipCommands.randomNetwork();
@@ -364,7 +358,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     private LoopDisk disk(int node) throws IOException, InterruptedException {
         return new LoopDisk(
                 plan.folder().resolve(name(node) + ".img"),
-                (plan.usesSockets() ? dataParent : plan.folder()).resolve("disk-" + name(node)),
+                dataParent.resolve("disk-" + name(node)),
                 plan.joining() ? JOINING_DISK_BYTES : DISK_BYTES);
     }
 

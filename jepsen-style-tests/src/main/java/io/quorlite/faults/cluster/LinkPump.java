@@ -22,15 +22,17 @@ final class LinkPump {
     private final LinkRules rules;
     private final int from;
     private final int to;
+    private final int listener;
     private final Socket source;
     private final Socket sink;
     private final Consumer<Socket> ended;
     private final BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(CHUNKS_MAX);
 
-    LinkPump(LinkRules rules, int from, int to, Socket source, Socket sink, Consumer<Socket> ended) {
+    LinkPump(LinkRules rules, int from, int to, int listener, Socket source, Socket sink, Consumer<Socket> ended) {
         this.rules = rules;
         this.from = from;
         this.to = to;
+        this.listener = listener;
         this.source = source;
         this.sink = sink;
         this.ended = ended;
@@ -65,11 +67,12 @@ final class LinkPump {
             Chunk chunk = chunks.take();
             while (chunk.bytes().length > 0) {
                 TimeUnit.NANOSECONDS.sleep(chunk.dueNanos() - System.nanoTime());
-                rules.awaitUnblocked(from, to);
+                TimeUnit.NANOSECONDS.sleep(rules.transmit(from, to, chunk.bytes().length));
+                rules.awaitUnblocked(from, to, listener);
                 sink.getOutputStream().write(chunk.bytes());
                 chunk = chunks.take();
             }
-            rules.awaitUnblocked(from, to);
+            rules.awaitUnblocked(from, to, listener);
         } catch (IOException e) {
             // the receiver has disconnected; close the sender too
         } catch (InterruptedException e) {

@@ -85,14 +85,14 @@ public final class PeerNetwork implements AutoCloseable {
             members.put(ByteBuffer.wrap(hello).getLong(TO_OFFSET), to);
             int from = awaitMember(ByteBuffer.wrap(hello).getLong(FROM_OFFSET));
             // Wait after accepting: a blocked link accepts connections but forwards nothing.
-            rules.awaitUnblocked(from, to);
+            rules.awaitUnblocked(from, to, to);
             Socket target = new Socket();
             open.add(target);
             target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targets.get(to)), 1000);
             target.setTcpNoDelay(true);
             target.getOutputStream().write(hello);
-            new LinkPump(rules, from, to, dialer, target, this::forget).start();
-            new LinkPump(rules, to, from, target, dialer, this::forget).start();
+            new LinkPump(rules, from, to, to, dialer, target, this::forget).start();
+            new LinkPump(rules, to, from, to, target, dialer, this::forget).start();
         } catch (IOException e) {
             forget(dialer);
         } catch (InterruptedException e) {

@@ -14,7 +14,8 @@ public final class Mutants {
                         ReadMutants.all(),
                         WatchMutants.all(),
                         LeaseMutants.all(),
-                        SqlMutants.all())
+                        SqlMutants.all(),
+                        AvailabilityMutants.all())
                 .flatMap(List::stream)
                 .toList();
     }

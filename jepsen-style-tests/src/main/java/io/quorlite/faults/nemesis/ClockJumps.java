@@ -46,6 +46,11 @@ final class ClockJumps implements Fault {
     }
 
     @Override
+    public List<Integer> impaired() {
+        return List.of();
+    }
+
+    @Override
     public void end() {
         for (int member = 0; member < cluster.size(); member++) {
             cluster.clock(member).set(Duration.ZERO, 1);

@@ -6,6 +6,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -77,6 +78,11 @@ final class Corruption implements Fault {
             kind.corrupter.corrupt(open, random);
         }
         return FaultCluster.name(target) + " " + Objects.requireNonNull(file.getFileName());
+    }
+
+    @Override
+    public List<Integer> impaired() {
+        return List.of(target);
     }
 
     @Override

@@ -28,6 +28,11 @@ final class Crash implements Fault {
     }
 
     @Override
+    public List<Integer> impaired() {
+        return hit;
+    }
+
+    @Override
     public void end() throws IOException, InterruptedException {
         for (int member : hit) {
             cluster.start(member);

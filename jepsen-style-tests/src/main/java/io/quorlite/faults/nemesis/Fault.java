@@ -1,7 +1,10 @@
 package io.quorlite.faults.nemesis;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /** A repeatable fault. Calls of {@code begin} and {@code end} alternate. Not thread-safe. */
 interface Fault {
@@ -10,6 +13,19 @@ interface Fault {
 
     /** Heals the fault, and restarts the nodes that it stopped. */
     void end() throws IOException, InterruptedException;
+
+    /**
+     * Returns the nodes that the injected fault may keep from serving, or null for all of them. The other nodes are
+     * healthy and connected with each other.
+     */
+    default @Nullable List<Integer> impaired() {
+        return null;
+    }
+
+    /** Returns the time within which the impaired nodes must serve a write despite the fault, or null if they need not. */
+    default @Nullable Duration catchUpLimit() {
+        return null;
+    }
 
     /** Returns how long the fault stays active this time, in milliseconds. */
     default long holdMillis(Random random) {

@@ -45,12 +45,30 @@ public enum FaultKind {
     FSYNC_FAILS(cluster -> new Syscalls(cluster, Targets.ONE, "fsync,fdatasync", "error=EIO:when=5+20"), Need.SYSCALLS),
     WRITE_FAILS(cluster -> new Syscalls(cluster, Targets.ONE, "pwrite64", "error=EIO:when=20+50"), Need.SYSCALLS),
     CLOCK(ClockJumps::new, Need.CLOCKS),
-    MEMBERS(MemberChurn::new);
+    MEMBERS(MemberChurn::new),
+    HUNG_DISK_LEADER(cluster -> Syscalls.hungDisk(cluster, Targets.LEADER), Need.SYSCALLS),
+    HUNG_DISK_ONE(cluster -> Syscalls.hungDisk(cluster, Targets.ONE), Need.SYSCALLS),
+    CLOSED_PORT(ClosedPort::new),
+    BANDWIDTH(LimitedBandwidth::new),
+    FLAPPING(FlappingLink::new),
+    WIPED_VOLUME(WipedVolume::new),
+    SLOW_READER(SlowReader::new, Need.DISKS);
 
     private static final Set<FaultKind> CORRUPTIONS =
             EnumSet.of(TORN_TAIL, FLIP_LOG_HEAD, FLIP_LOG_MIDDLE, FLIP_VOTE, FLIP_SNAPSHOT, FLIP_DATABASE);
     private static final Set<FaultKind> LINKS = EnumSet.of(
-            PARTITION_ONE, PARTITION_LEADER, PARTITION_HALVES, PARTITION_RING, DEAF, MUTE, SLOW_LINKS, RESETS);
+            PARTITION_ONE,
+            PARTITION_LEADER,
+            PARTITION_HALVES,
+            PARTITION_RING,
+            DEAF,
+            MUTE,
+            SLOW_LINKS,
+            RESETS,
+            CLOSED_PORT,
+            BANDWIDTH,
+            FLAPPING,
+            WIPED_VOLUME);
     private static final Set<FaultKind> IO_ERRORS = EnumSet.of(DISK_FULL_ONE, DISK_FULL_ALL, FSYNC_FAILS, WRITE_FAILS);
 
     private final Function<FaultCluster, @Nullable Fault> maker;
@@ -111,6 +129,9 @@ public enum FaultKind {
 
     /** Returns patterns of the log lines that this fault can cause. */
     public List<Pattern> expectedInLogs() {
+        if (this == WIPED_VOLUME) {
+            return List.of(Pattern.compile("has already been bootstrapped"));
+        }
         return CORRUPTIONS.contains(this) || IO_ERRORS.contains(this) || needs.contains(Need.DISKS)
                 ? List.of(Pattern.compile("(?i)error|exception|fatal|corrupt|damage|i/o|space"))
                 : List.of();

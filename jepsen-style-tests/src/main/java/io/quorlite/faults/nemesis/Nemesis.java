@@ -1,5 +1,6 @@
 package io.quorlite.faults.nemesis;
 
+import io.quorlite.faults.checkers.workloads.Availability;
 import io.quorlite.faults.cluster.FaultCluster;
 import io.quorlite.faults.history.HistoryRecorder;
 import java.io.IOException;
@@ -23,15 +24,22 @@ public final class Nemesis {
 
     private final FaultCluster cluster;
     private final HistoryRecorder history;
+    private final Availability availability;
     private final Object actionLock = new Object();
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable Exception failure;
     private int count;
 
-    public Nemesis(FaultCluster cluster, HistoryRecorder history, List<FaultKind> kinds, long seed) {
+    public Nemesis(
+            FaultCluster cluster,
+            HistoryRecorder history,
+            Availability availability,
+            List<FaultKind> kinds,
+            long seed) {
         this.cluster = cluster;
         this.history = history;
+        this.availability = availability;
         for (FaultKind kind : kinds) {
             Fault fault = kind.on(cluster);
             if (fault != null) {
@@ -70,13 +78,20 @@ public final class Nemesis {
     private void injectAndHeal(FaultKind kind, Fault fault, Random random) throws IOException, InterruptedException {
         String target;
         synchronized (actionLock) {
+            availability.changing();
             target = fault.begin(random);
+            availability.impairs(kind.argument(), fault.impaired());
+            availability.expectCatchUp(fault.catchUpLimit());
             history.faultBegan(kind.argument(), target);
             count++;
         }
         sleepUnlessStopped(fault.holdMillis(random));
+        while (!availability.isDecided()) { // a short fault must not hide a long outage
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
         synchronized (actionLock) {
             fault.end();
+            availability.healed(kind.argument());
             history.faultEnded(kind.argument(), target);
         }
         // Usually wait for recovery, because an unavailable cluster tests nothing. Sometimes inject the next fault

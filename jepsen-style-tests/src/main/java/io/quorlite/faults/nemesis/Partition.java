@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A network partition between members. Clients can still reach all members. */
 final class Partition implements Fault {
@@ -27,6 +28,7 @@ final class Partition implements Fault {
 
     private final FaultCluster cluster;
     private final Shape shape;
+    private List<Integer> side = List.of();
 
     Partition(FaultCluster cluster, Shape shape) {
         this.cluster = cluster;
@@ -57,7 +59,8 @@ final class Partition implements Fault {
         };
     }
 
-    private void cut(List<Integer> side, boolean inwards, boolean outwards) {
+    private void cut(List<Integer> isolated, boolean inwards, boolean outwards) {
+        side = isolated;
         LinkRules rules = cluster.network().rules();
         for (int member : side) {
             for (int other = 0; other < cluster.size(); other++) {
@@ -86,6 +89,11 @@ final class Partition implements Fault {
                 }
             }
         }
+    }
+
+    @Override
+    public @Nullable List<Integer> impaired() {
+        return shape == Shape.RING ? null : side;
     }
 
     @Override

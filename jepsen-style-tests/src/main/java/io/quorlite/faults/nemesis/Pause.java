@@ -26,6 +26,11 @@ final class Pause implements Fault {
     }
 
     @Override
+    public List<Integer> impaired() {
+        return hit;
+    }
+
+    @Override
     public void end() throws IOException, InterruptedException {
         for (int member : hit) {
             cluster.node(member).resume();

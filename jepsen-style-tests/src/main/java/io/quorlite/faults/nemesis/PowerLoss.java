@@ -33,6 +33,11 @@ final class PowerLoss implements Fault {
     }
 
     @Override
+    public List<Integer> impaired() {
+        return hit;
+    }
+
+    @Override
     public void end() throws IOException, InterruptedException {
         for (int member : hit) {
             cluster.disk(member, "a power loss").powerOn();

@@ -22,6 +22,11 @@ final class RollingRestart implements Fault {
     }
 
     @Override
+    public List<Integer> impaired() {
+        return List.of(next);
+    }
+
+    @Override
     public void end() throws IOException, InterruptedException {
         cluster.start(next);
     }

@@ -16,6 +16,7 @@ final class Syscalls implements Fault {
     private final Targets targets;
     private final String calls;
     private final String injection;
+    private final int holdMillisMax;
     private int hit;
     private @Nullable Process strace;
 
@@ -26,6 +27,16 @@ final class Syscalls implements Fault {
      * @param injection the effect, in strace's {@code inject} syntax
      */
     Syscalls(FaultCluster cluster, Targets targets, String calls, String injection) {
+        this(cluster, targets, calls, injection, 6_000);
+    }
+
+    /** Creates a fault in which no sync returns until the fault is healed. */
+    static Syscalls hungDisk(FaultCluster cluster, Targets targets) {
+        return new Syscalls(cluster, targets, "fsync,fdatasync", "delay_enter=600s", 45_000);
+    }
+
+    private Syscalls(FaultCluster cluster, Targets targets, String calls, String injection, int holdMillisMax) {
+        this.holdMillisMax = holdMillisMax;
         this.cluster = cluster;
         this.targets = targets;
         this.calls = calls;
@@ -53,6 +64,11 @@ final class Syscalls implements Fault {
     }
 
     @Override
+    public List<Integer> impaired() {
+        return List.of(hit);
+    }
+
+    @Override
     public void end() throws IOException, InterruptedException {
         if (strace != null) {
             strace.destroy();
@@ -66,6 +82,6 @@ final class Syscalls implements Fault {
 
     @Override
     public long holdMillis(Random random) {
-        return 2_000 + random.nextInt(4_000);
+        return holdMillisMax / 3 + random.nextInt(holdMillisMax * 2 / 3);
     }
 }

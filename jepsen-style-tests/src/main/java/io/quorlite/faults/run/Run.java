@@ -1,9 +1,11 @@
 package io.quorlite.faults.run;
 
+import io.quorlite.faults.TaskGroup;
 import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.checkers.revisions.RestoreChecker;
 import io.quorlite.faults.checkers.suite.CheckerSuite;
 import io.quorlite.faults.checkers.suite.Workload;
+import io.quorlite.faults.checkers.workloads.Availability;
 import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.cluster.FaultCluster;
 import io.quorlite.faults.history.CallOutcome;
@@ -108,7 +110,6 @@ public final class Run {
                 cell.needs(Need.CLOCKS),
                 RATE_PER_SECOND,
                 cell.changesMembers(),
-                cell.workload() == Workload.RESTORE,
                 run.javaOptions());
         RunFolder runFolder = RunFolder.create(folder);
         try (FaultCluster cluster = new FaultCluster(plan);
@@ -197,10 +198,13 @@ public final class Run {
         clients.start("operator", 1_000, () -> load.operate(operator, watching));
         Compactor compacting = new Compactor(worker(cluster, history, 2));
         clients.start("compactor", 1_000, () -> compacting.stepAndProbe(watching));
-        Nemesis nemesis = new Nemesis(cluster, history, cell.faults(), cell.seed());
+        Availability availability = new Availability(cell.nodes(), System::nanoTime);
+        new AvailabilityProbes(cluster, availability).startIn(clients);
+        Nemesis nemesis = new Nemesis(cluster, history, availability, cell.faults(), cell.seed());
         nemesis.start();
         TimeUnit.SECONDS.sleep(cell.seconds());
         faults = nemesis.stop();
+        ownVerdicts.addAll(availability.verdicts());
         history.phase("heal");
         clients.stop();
     }

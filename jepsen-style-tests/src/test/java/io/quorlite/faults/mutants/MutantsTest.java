@@ -37,7 +37,7 @@ class MutantsTest {
     void mutantNamesValidShortCell(Mutant mutant) {
         Cell cell = Cell.of(mutant.workload(), mutant.nemesis(), 3, mutant.seconds(), 1);
 
-        assertThat(cell.seconds()).as("a bounded run").isLessThanOrEqualTo(30);
+        assertThat(cell.seconds()).as("a bounded run").isLessThanOrEqualTo(60);
     }
 
     @ParameterizedTest

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One short end-to-end run of the harness. The fault matrix covers the other cells. */
+/** Short end-to-end runs of the harness. The fault matrix covers the other cells. */
 @Hunt // the gate runs the quick fault matrix instead
 @RealTime
 @SafetyVerdict
@@ -26,7 +26,10 @@ class FaultRunsTest {
     Path folder;
 
     @ParameterizedTest
-    @CsvSource("register, kill-leader, 1")
+    @CsvSource({
+        "register, kill-leader, 1",
+        "register, bandwidth, 2" // the log was compacted up to each installed snapshot, so another one was needed
+    })
     void upholdsGuaranteesUnderFaults(String workload, String nemesis, long seed) throws Exception {
         Cell cell = Cell.of(workload, nemesis, 3, SECONDS, seed);
 

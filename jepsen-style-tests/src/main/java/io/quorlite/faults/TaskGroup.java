@@ -1,4 +1,4 @@
-package io.quorlite.faults.run;
+package io.quorlite.faults;
 
 import java.util.ArrayList;
 import java.util.List;
