@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/**
- * Kills the leader of three nodes whose fsyncs take longer than the election timeout.
- */
+/** Delays the fsyncs of real nodes with strace. */
 @RealTime
 @SafetyVerdict
 class SlowDiskIT {
@@ -35,7 +33,7 @@ class SlowDiskIT {
                     writes.awaitMore(WRITES);
                     AgentNode leader = cluster.leader();
                     for (AgentNode node : all) {
-                        traces.add(slowSyncs(node.process().orElseThrow().pid()));
+                        traces.add(slowSyncs(node, DELAY_MICROS));
                     }
                     writes.awaitMore(WRITES);
                     writes.takeLongestPauseMillis();
@@ -54,22 +52,22 @@ class SlowDiskIT {
         }
     }
 
-    private static Process slowSyncs(long pid) throws IOException {
+    static Process slowSyncs(AgentNode node, long micros) throws IOException {
         return new ProcessBuilder(
                         "strace",
                         "-f",
                         "-p",
-                        Long.toString(pid),
+                        Long.toString(node.process().orElseThrow().pid()),
                         "-e",
                         "trace=fsync,fdatasync",
                         "-e",
-                        "inject=fsync,fdatasync:delay_enter=" + DELAY_MICROS)
+                        "inject=fsync,fdatasync:delay_enter=" + micros)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
     }
 
-    private static boolean straceWorks() throws InterruptedException {
+    static boolean straceWorks() throws InterruptedException {
         try {
             return new ProcessBuilder("strace", "-f", "-e", "trace=fsync", "-e", "inject=fsync:delay_enter=1", "true")
                             .redirectErrorStream(true)

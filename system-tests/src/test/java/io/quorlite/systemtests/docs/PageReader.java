@@ -1,6 +1,7 @@
 package io.quorlite.systemtests.docs;
 
 import io.quorlite.faults.Waiting;
+import io.quorlite.systemtests.fixture.PrivateShell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
