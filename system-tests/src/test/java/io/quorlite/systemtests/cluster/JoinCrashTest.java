@@ -115,6 +115,16 @@ class JoinCrashTest {
         until(command, point);
         command.killAll();
         node.kill();
+        // The command may have started the node while it was being killed. That node has no pid file yet.
+        for (ProcessHandle started : ProcessHandle.allProcesses()
+                .filter(process -> process.info()
+                        .commandLine()
+                        .orElse("")
+                        .contains(node.directory().toString()))
+                .toList()) {
+            started.destroyForcibly();
+            Waiting.until("the node to exit", STEP_MAX, () -> !started.isAlive());
+        }
     }
 
     /** Waits until the join reaches {@code point}, and fails if the command has already exited. */

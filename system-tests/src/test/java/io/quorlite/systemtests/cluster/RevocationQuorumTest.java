@@ -30,9 +30,9 @@ class RevocationQuorumTest {
             cluster.node(2).kill();
             // The leader heard from n2 a moment ago, so it does not yet consider n2 down.
             Waiting.until(
-                    "n2 to be missed",
+                    "n2 to be down",
                     Duration.ofSeconds(60),
-                    () -> !n1.status().get("ha").getAsBoolean());
+                    () -> "down".equals(n1.roles().get("n2")));
             n1.awaitStatus(DEGRADED);
 
             JsonObject status = n1.status();
