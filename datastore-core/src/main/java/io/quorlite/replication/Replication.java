@@ -52,6 +52,11 @@ public interface Replication extends AutoCloseable {
     /** Returns this member's current Raft status. */
     ReplicationStatus status();
 
+    /** Returns whether {@link #status} would report this member as the leader. Cheap enough to call for every request. */
+    default boolean isLeader() {
+        return status().isLeader();
+    }
+
     /**
      * Returns the committed membership as known to this member. A member that is being promoted or demoted is listed as
      * a learner.

@@ -85,8 +85,7 @@ public record SqlParts(
                 all,
                 log.barriers(),
                 threads.timer(),
-                () -> log.status().isLeader(),
-                () -> log.replication().status().isLeader(),
+                log.replication()::isLeader,
                 () -> new LeaderSqlTransport(
                         log.replication(), directory.identity().memberId(), config.requestTimeout()));
         return new SqlParts(

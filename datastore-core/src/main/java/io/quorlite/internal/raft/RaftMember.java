@@ -395,6 +395,10 @@ final class RaftMember {
         return new ReplicationStatus(config.self().id(), role, view.term(), view.leaderId(), committed, last);
     }
 
+    boolean isLeader() {
+        return role(node.getNodeState(), leadership.view()) == ReplicationStatus.Role.LEADER;
+    }
+
     List<Impairment> impairments() {
         return stalls.impairments();
     }

@@ -310,6 +310,12 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
+    public boolean isLeader() {
+        RaftMember running = member;
+        return running != null && running.isLeader();
+    }
+
+    @Override
     public List<Member> members() {
         RaftMember running = member;
         return running == null ? config.initialMembers() : running.membership().members();

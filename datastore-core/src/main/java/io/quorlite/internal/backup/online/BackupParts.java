@@ -57,7 +57,7 @@ public record BackupParts(
                         health::diskSpaceError),
                 new AbandonedRestore(
                         state::staging,
-                        () -> log.status().isLeader(),
+                        log.replication()::isLeader,
                         id -> {
                             var unused = log.proposer().propose(new RestoreStep.Drop(id));
                         },

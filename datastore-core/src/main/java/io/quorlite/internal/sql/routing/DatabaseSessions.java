@@ -28,15 +28,14 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
     private final AppliedBarriers barriers;
     private final ScheduledExecutorService timer;
     private final BooleanSupplier leading;
-    private final BooleanSupplier elected;
     private final Supplier<SqlTransport> leaders;
 
     /**
      * @param node this member's name
      * @param open this member's replicas of the databases
      * @param timer cancels statements that time out
-     * @param leading whether this member is the leader, from a recently cached status
-     * @param elected whether this member is the leader right now; more expensive than {@code leading}
+     * @param leading whether this member is the leader right now. A cached result would route writes to a former
+     *     leader, which rejects them
      * @param leaders creates the transports over which sessions forward their calls to the current leader
      */
     public DatabaseSessions(
@@ -46,7 +45,6 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
             AppliedBarriers barriers,
             ScheduledExecutorService timer,
             BooleanSupplier leading,
-            BooleanSupplier elected,
             Supplier<SqlTransport> leaders) {
         this.node = node;
         this.catalog = catalog;
@@ -54,7 +52,6 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
         this.barriers = barriers;
         this.timer = timer;
         this.leading = leading;
-        this.elected = elected;
         this.leaders = leaders;
     }
 
@@ -75,7 +72,7 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
     public Session session(SqlDatabase database) throws SessionException {
         String id = Long.toHexString(database.id());
         return new MemberSession(
-                database.open(barrier(database), elected, timer),
+                database.open(barrier(database), leading, timer),
                 () -> new RemoteSession(leaders.get(), id, false),
                 // Use the local session if the database is closed, so that it reports the error. A forwarded client
                 // would retry forever.
@@ -111,7 +108,7 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
         return new SessionSource() {
             @Override
             public Session open() throws SessionException {
-                return database.open(barrier(database), elected, timer);
+                return database.open(barrier(database), leading, timer);
             }
 
             @Override
