@@ -299,6 +299,10 @@ public final class RecoverCommand extends GroupCommand {
                         + "; then: " + Suggestion.on("that node", "join --reset <token>"));
                 progress.say("Clients over TCP need the new certificate in "
                         + folder.pki().resolve("client.crt"));
+            } else {
+                progress.say(
+                        own.name() + " is stopped. Start it with its usual command. Then add the other members again,"
+                                + " with empty data directories.");
             }
             Map<String, Object> result = new LinkedHashMap<>();
             result.put("type", "result");
