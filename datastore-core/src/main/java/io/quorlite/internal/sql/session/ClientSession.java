@@ -57,6 +57,7 @@ public final class ClientSession implements Session {
     private final ReentrantLock calls = new ReentrantLock(); // guards the non-volatile fields
     private ReadLevel level = ReadLevel.LINEARIZABLE;
     private @Nullable SqlFailure pendingAbort; // why the transaction was aborted; reported on the next call
+    private boolean partlyCommitted; // whether an earlier statement of the running request may have committed changes
     private long idleSinceNanos = System.nanoTime();
     private volatile boolean inTransaction;
     private volatile boolean blocksWal; // whether the reads must be aborted at the next opportunity
@@ -129,6 +130,7 @@ public final class ClientSession implements Session {
         boolean succeeded = false;
         calls.lock();
         try {
+            partlyCommitted = false;
             if (blocksWal) {
                 abort(WAL_TOO_LARGE);
             }
@@ -137,12 +139,14 @@ public final class ClientSession implements Session {
             succeeded = true;
             return result;
         } catch (SqlFailure failure) {
-            if (blocksWal && failure.kind() == SqlFailure.Kind.CANCELLED) {
-                abort(WAL_TOO_LARGE);
+            if (failure.kind() == SqlFailure.Kind.CANCELLED && (ended || blocksWal)) {
+                // This member cancelled the call. CANCELLED would tell the client that its transaction continues.
+                SqlFailure reason = ended ? SqlFailure.databaseClosed() : SqlFailure.conflict(WAL_TOO_LARGE);
+                abort(reason.getMessage());
                 pendingAbort = null;
-                throw exception(SqlFailure.conflict(WAL_TOO_LARGE));
+                throw reported(reason);
             }
-            throw exception(failure);
+            throw reported(failure);
         } finally {
             inTransaction = session.inTransaction();
             if (!inTransaction) {
@@ -183,6 +187,17 @@ public final class ClientSession implements Session {
         if (ended) {
             throw SqlFailure.databaseClosed();
         }
+    }
+
+    /** Returns the error of the running call. A request that has committed a part of its changes is not safe to retry. */
+    private SessionException reported(SqlFailure failure) {
+        SessionException error = exception(failure);
+        return partlyCommitted && (error.is(Condition.CONFLICT) || error.is(Condition.UNREACHABLE))
+                ? new SessionException(
+                        Condition.OUTCOME_UNKNOWN,
+                        "earlier statements of the request were committed, so do not retry the whole request. A later"
+                                + " statement failed: " + failure.getMessage())
+                : error;
     }
 
     private static SessionException exception(SqlFailure failure) {
@@ -292,6 +307,7 @@ public final class ClientSession implements Session {
                     throw parameters(end, values.length);
                 }
                 results.add(executeOne(text, Arrays.copyOfRange(values, used, end), request.pageRows()));
+                partlyCommitted |= !session.inTransaction() && !text.onlyReads() && !text.rollsBack();
                 used = end;
             }
             if (used < values.length) {

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.session;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -327,6 +328,40 @@ class ClientSessionTest extends SessionContract {
                 .isIn(Condition.CANCELLED.sqlState(), Condition.CLOSED.sqlState());
         try (Session other = open()) {
             one(other, "INSERT INTO t VALUES (1, 1)");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "BEGIN", "BEGIN IMMEDIATE"})
+    void closingDatabaseReportsRunningCallAsRetryable(String begin) throws Exception {
+        try (Session session = open()) {
+            session.execute(Request.of(begin));
+            CompletableFuture<@Nullable SessionException> call = CompletableFuture.supplyAsync(
+                    () -> catchThrowableOfType(SessionException.class, () -> one(session, ENDLESS)));
+            TimeUnit.MILLISECONDS.sleep(50); // the call may or may not have started
+
+            Objects.requireNonNull(running).close();
+
+            assertThat(Objects.requireNonNull(call.get(10, TimeUnit.SECONDS)).sqlState())
+                    .isIn(Condition.UNREACHABLE.sqlState(), Condition.CONFLICT.sqlState());
+            assertThat(session.inTransaction()).isFalse();
+        }
+    }
+
+    @Test
+    void doesNotReportPartlyCommittedRequestAsRetryable() throws Exception {
+        try (Session session = open();
+                Session other = open()) {
+            CompletableFuture<@Nullable SessionException> call =
+                    CompletableFuture.supplyAsync(() -> catchThrowableOfType(
+                            SessionException.class,
+                            () -> one(session, "BEGIN; INSERT INTO t VALUES (1, 1); COMMIT; " + ENDLESS)));
+            await("the commit", () -> !column(other, "SELECT a FROM t").isEmpty());
+
+            Objects.requireNonNull(running).close();
+
+            assertThat(Objects.requireNonNull(call.get(10, TimeUnit.SECONDS)).sqlState())
+                    .isEqualTo(Condition.OUTCOME_UNKNOWN.sqlState());
         }
     }
 

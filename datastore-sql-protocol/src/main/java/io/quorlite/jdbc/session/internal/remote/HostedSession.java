@@ -199,7 +199,11 @@ final class HostedSession {
 
     private byte[] finished(MessageWriter out, int flags) {
         Session open = session;
-        out.replaceOctet(0, flags | (open == null ? 0 : SessionResponse.flags(open)));
+        int state = open == null ? 0 : SessionResponse.flags(open);
+        if ((flags & SessionResponse.FAILED) != 0 && isClosed()) {
+            state &= ~SessionResponse.IN_TRANSACTION; // the session is rolled back before the response is sent
+        }
+        out.replaceOctet(0, flags | state);
         return out.toBytes();
     }
 
@@ -215,6 +219,8 @@ final class HostedSession {
         committing = call.step() instanceof Commit;
         try {
             execute(open, call.step(), out);
+        } catch (SessionException e) {
+            throw e.is(Condition.CANCELLED) && isClosed() ? closedDuring(call.step(), inTransaction) : e;
         } catch (TooLongException e) {
             boolean mayHaveCommitted = call.step() instanceof Execute execute
                     && RequestEffects.mayCommit(execute.request(), inTransaction, false);
@@ -222,6 +228,21 @@ final class HostedSession {
                     mayHaveCommitted ? Condition.OUTCOME_UNKNOWN : Condition.TOO_LARGE,
                     "the response exceeds the limit of " + RESPONSE_BYTES_MAX + " bytes; fetch fewer rows at a time");
         }
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
+    }
+
+    /**
+     * Returns the error for a step that {@link #close} has cancelled. {@code CANCELLED} would tell the client that its
+     * transaction continues.
+     */
+    private static SessionException closedDuring(Step step, boolean inTransaction) {
+        String cause = "the server closed the session, because the leader changed or the member is shutting down; ";
+        return step instanceof Execute execute && RequestEffects.mayCommitInParts(execute.request(), inTransaction)
+                ? new SessionException(Condition.OUTCOME_UNKNOWN, cause + "a part of the request may be committed")
+                : new SessionException(Condition.CONFLICT, cause + "the transaction was rolled back, so retry it");
     }
 
     private Session open() throws SessionException {

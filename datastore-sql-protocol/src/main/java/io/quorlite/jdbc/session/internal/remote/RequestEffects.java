@@ -74,4 +74,9 @@ final class RequestEffects {
         }
         return false;
     }
+
+    /** Returns whether the request may have committed changes even if one of its statements was rolled back. */
+    static boolean mayCommitInParts(Request request, boolean inTransaction) {
+        return SqlText.split(request.sql()).size() > 1 && mayCommit(request, inTransaction, false);
+    }
 }

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that lost messages never cause a call to run twice, or a possibly committed call to be reported as failed. */
@@ -406,6 +407,25 @@ class LostMessagesTest {
             assertThat(SessionResponse.failure(answer).is(Condition.CANCELLED)).isTrue();
             assertThat(value(session, "SELECT 1")).isEqualTo(1L);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', CONFLICT, 0", "'COMMIT; ', OUTCOME_UNKNOWN, 1"})
+    void reportsEndOfTransactionIfServerClosesSessionDuringCall(String before, Condition reported, int rowsMax)
+            throws Exception {
+        HostedClient client = host.connect();
+        long id = 7;
+        client.handle(call(id, 1, "BEGIN")).join();
+        client.handle(call(id, 2, "INSERT INTO t VALUES (1)")).join();
+        var running = client.handle(call(id, 3, before + ENDLESS));
+
+        client.close();
+
+        MessageReader answer = new MessageReader(Reply.decode(running.join()).part());
+        int flags = answer.octet();
+        assertThat(SessionResponse.failure(answer).sqlState()).isEqualTo(reported.sqlState());
+        assertThat(flags).as("the transaction is no longer open").isEqualTo(SessionResponse.FAILED);
+        assertThat(rows()).isLessThanOrEqualTo(rowsMax);
     }
 
     private static byte[] call(long id, long number, String sql) {
