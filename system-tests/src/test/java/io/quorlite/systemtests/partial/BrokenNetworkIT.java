@@ -74,10 +74,11 @@ class BrokenNetworkIT {
         hosts.run(hosts.join(3));
 
         long sent = Long.parseLong(hosts.run("tc -s qdisc show dev n3 | awk '/Sent/ { print $2 }'"));
-        long data = before.get("dbSizeBytes").getAsLong();
+        JsonObject after = status(); // the size in the earlier status may lack the last puts
+        long data = after.get("dbSizeBytes").getAsLong();
         System.out.println("a join at 256 kbit/s sent " + sent + " bytes for a database of " + data);
         assertThat(sent).isBetween(2_000_000L, data * 13 / 10);
-        assertThat(status().get("term")).isEqualTo(before.get("term"));
+        assertThat(after.get("term")).isEqualTo(before.get("term"));
     }
 
     @Test
