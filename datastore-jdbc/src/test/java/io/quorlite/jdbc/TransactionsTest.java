@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionsTest {
@@ -188,6 +189,27 @@ class TransactionsTest {
             run(script, "INSERT INTO t VALUES (6, 6)");
             assertThat(count(script)).isEqualTo(2);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            INSERT INTO t VALUES (1, 1)                | 08007 | 1
+            BEGIN; INSERT INTO t VALUES (1, 1); COMMIT | 08007 | 1
+            BEGIN; INSERT INTO t VALUES (1, 1)         | 40001 | 0
+            SELECT 1                                   | 40001 | 0
+            """)
+    void conflictAfterPragmaIsRetryableOnlyIfNothingWasCommitted(String before, String sqlState, int rows)
+            throws SQLException {
+        FailingDatabase failing = new FailingDatabase(database.unwrap(SessionSource.class));
+        failing.conflictOn("(2, 2)");
+        try (Connection script = new QuorliteDataSource(failing).getConnection()) {
+            String sql = before + "; PRAGMA foreign_keys = ON; INSERT INTO t VALUES (2, 2)";
+
+            assertThat(catchThrowableOfType(SQLException.class, () -> run(script, sql))
+                            .getSQLState())
+                    .isEqualTo(sqlState);
+        }
+        assertThat(count(connection)).isEqualTo(rows);
     }
 
     /** Rolls back the session without the driver's knowledge, as the database might. */

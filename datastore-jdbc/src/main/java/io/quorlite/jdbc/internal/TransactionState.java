@@ -11,6 +11,7 @@ import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.internal.DriverPragma;
+import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.jdbc.session.internal.SqlText;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -29,6 +30,9 @@ public final class TransactionState {
     private Transaction next;
     /** Whether {@code PRAGMA query_only} is on. Kept apart from {@link #next}, so that the pragma cannot undo {@code setReadOnly(true)}. */
     private boolean queryOnly;
+
+    /** Whether an earlier part of the SQL string that is being executed around pragmas may have committed changes. */
+    private boolean partlyCommitted;
 
     /** Whether foreign keys are turned on again when the open transaction ends. */
     private boolean foreignKeysPending;
@@ -130,6 +134,7 @@ public final class TransactionState {
             String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis) throws SessionException {
         List<Result> results = new ArrayList<>();
         List<String> part = new ArrayList<>();
+        partlyCommitted = false;
         for (SqlText text : SqlText.split(sql)) {
             DriverPragma pragma = DriverPragma.of(text);
             if (pragma == null) {
@@ -198,8 +203,16 @@ public final class TransactionState {
         }
         prepareForStatement();
         String sql = String.join("\n;\n", texts);
-        return session.execute(new Request(sql, parameters, pageRows, timeoutMillis, effective()))
-                .all();
+        Request request = new Request(sql, parameters, pageRows, timeoutMillis, effective());
+        boolean mayCommit =
+                RequestEffects.mayCommit(request, session.inTransaction(), !begunBySavepoint && !autoCommit);
+        try {
+            List<Result> results = session.execute(request).all();
+            partlyCommitted |= mayCommit;
+            return results;
+        } catch (SessionException e) {
+            throw partlyCommitted ? RequestEffects.afterPartialCommit(e) : e;
+        }
     }
 
     synchronized Page fetch(Object statement, long cursor, int rows) throws SQLException {

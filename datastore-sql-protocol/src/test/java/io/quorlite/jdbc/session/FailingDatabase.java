@@ -10,6 +10,8 @@ public final class FailingDatabase implements SessionSource {
     private final SessionSource database;
     private final Map<String, SessionException> failures = new ConcurrentHashMap<>();
 
+    private volatile String conflictingSql = "";
+
     public FailingDatabase(SessionSource database) {
         this.database = database;
     }
@@ -19,11 +21,21 @@ public final class FailingDatabase implements SessionSource {
         failures.put(method, new SessionException(condition, "made to fail by a test"));
     }
 
+    /** Makes every request that contains {@code sql} roll back its transaction and fail with a conflict. */
+    public void conflictOn(String sql) {
+        conflictingSql = sql;
+    }
+
     @Override
     public Session open() throws SessionException {
         Session session = database.open();
         return (Session) Proxy.newProxyInstance(
                 Session.class.getClassLoader(), new Class<?>[] {Session.class}, (proxy, method, arguments) -> {
+                    if (!conflictingSql.isEmpty()
+                            && method.getName().equals("execute")
+                            && ((Request) arguments[0]).sql().contains(conflictingSql)) {
+                        failNext("execute", Condition.CONFLICT);
+                    }
                     SessionException failure = failures.remove(method.getName());
                     if (failure != null) {
                         session.rollback();

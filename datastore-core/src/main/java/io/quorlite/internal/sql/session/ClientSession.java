@@ -17,6 +17,7 @@ import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.jdbc.session.internal.SqlText;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -192,12 +193,7 @@ public final class ClientSession implements Session {
     /** Returns the error of the running call. A request that has committed a part of its changes is not safe to retry. */
     private SessionException reported(SqlFailure failure) {
         SessionException error = exception(failure);
-        return partlyCommitted && (error.is(Condition.CONFLICT) || error.is(Condition.UNREACHABLE))
-                ? new SessionException(
-                        Condition.OUTCOME_UNKNOWN,
-                        "earlier statements of the request were committed, so do not retry the whole request. A later"
-                                + " statement failed: " + failure.getMessage())
-                : error;
+        return partlyCommitted ? RequestEffects.afterPartialCommit(error) : error;
     }
 
     private static SessionException exception(SqlFailure failure) {

@@ -3,6 +3,7 @@ package io.quorlite.jdbc.session.internal.remote;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Commit;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Describe;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Execute;

@@ -1,23 +1,25 @@
-package io.quorlite.jdbc.session.internal.remote;
+package io.quorlite.jdbc.session.internal;
 
+import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
-import io.quorlite.jdbc.session.internal.SqlText;
 import java.util.List;
 
 /**
- * Conservative analysis of what an SQL request may have done on the server, for use when its response is lost.
+ * Conservative analysis of what an SQL request may have done on the server, for use when the request fails or its
+ * response is lost.
  * Stateless.
  */
-final class RequestEffects {
+public final class RequestEffects {
     private RequestEffects() {}
 
     /**
      * Returns whether the request's SQL may write, judging by its keywords. Never returns false for a request that
      * writes.
      */
-    static boolean mayChange(Request request) {
+    public static boolean mayChange(Request request) {
         return !SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads);
     }
 
@@ -28,7 +30,7 @@ final class RequestEffects {
      *
      * @param transaction the settings of the transaction that this request starts
      */
-    static boolean provesUpToDate(Request request, Transaction transaction) {
+    public static boolean provesUpToDate(Request request, Transaction transaction) {
         List<SqlText> texts = SqlText.split(request.sql());
         return transaction.reads() != ReadLevel.STALE
                 && !transaction.immediate()
@@ -43,7 +45,7 @@ final class RequestEffects {
      * @param begun whether the open transaction is known to have started with {@code BEGIN}; a transaction that started
      *     with a savepoint commits when that savepoint is released
      */
-    static boolean mayCommit(Request request, boolean inTransaction, boolean begun) {
+    public static boolean mayCommit(Request request, boolean inTransaction, boolean begun) {
         List<SqlText> texts = SqlText.split(request.sql());
         boolean open = inTransaction;
         boolean outlivesSavepoints = begun;
@@ -76,7 +78,20 @@ final class RequestEffects {
     }
 
     /** Returns whether the request may have committed changes even if one of its statements was rolled back. */
-    static boolean mayCommitInParts(Request request, boolean inTransaction) {
+    public static boolean mayCommitInParts(Request request, boolean inTransaction) {
         return SqlText.split(request.sql()).size() > 1 && mayCommit(request, inTransaction, false);
+    }
+
+    /**
+     * Returns the error to report for an SQL string that failed after it may have committed changes. An error that
+     * invites a retry becomes {@link Condition#OUTCOME_UNKNOWN}, because a retry would repeat those changes.
+     */
+    public static SessionException afterPartialCommit(SessionException failure) {
+        return failure.is(Condition.CONFLICT) || failure.is(Condition.UNREACHABLE)
+                ? new SessionException(
+                        Condition.OUTCOME_UNKNOWN,
+                        "earlier statements of the SQL string may be committed, so check the data before you run it again."
+                                + " A later statement failed: " + failure.getMessage())
+                : failure;
     }
 }
