@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import io.quorlite.auth.AuthException;
 import io.quorlite.auth.Caller;
 import io.quorlite.auth.Rights;
+import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.watch.CallerWatches;
 import io.quorlite.internal.node.MemberNode;
 import io.quorlite.mvcc.Op;
@@ -72,6 +73,21 @@ public final class StoreClient {
 
     public CompletableFuture<Long> compact(long revision, boolean physical) {
         return node.writes().compact(revision, physical, caller);
+    }
+
+    /**
+     * Raises the store's revision to at least {@code revision}, compacts the whole history, and completes with the new
+     * revision. Clients that watch from an earlier revision, such as one of another store, then get a compaction error.
+     * Needs the root role and cluster version 0.4.
+     */
+    public CompletableFuture<Long> raiseRevision(long revision) {
+        return ExceptionMapper.translated(node.version()
+                .reaches(0, 4)
+                .thenCompose(supported -> supported
+                        ? node.writes().raiseRevision(revision, caller)
+                        : CompletableFuture.failedFuture(new DatastoreException(
+                                DatastoreException.Kind.MEMBERSHIP,
+                                "raising the revision needs cluster version 0.4; finalize the upgrade first"))));
     }
 
     /**

@@ -13,6 +13,7 @@ public sealed interface Command
                 Command.LeaseRevoke,
                 Command.LeaseCheckpoint,
                 Command.Compact,
+                Command.RaiseRevision,
                 Command.SystemWrite,
                 Command.Authenticated,
                 Command.Login,
@@ -47,6 +48,12 @@ public sealed interface Command
     record Compact(long revision) implements Command {}
 
     /**
+     * Raises the store's revision to {@code revision}, unless it is higher, and compacts the whole history. Needs
+     * cluster version 0.4.
+     */
+    record RaiseRevision(long revision) implements Command {}
+
+    /**
      * Changes system records: cluster metadata such as members, alarms and users, which is stored separately from the
      * clients' keys.
      */
@@ -56,7 +63,7 @@ public sealed interface Command
      * A client's command together with its caller, whose permissions are checked when the command is applied. Used only
      * while authentication is enabled; a client command without this wrapper then counts as unauthenticated.
      *
-     * @param command a {@link Write}, {@link LeaseGrant}, {@link LeaseRevoke} or {@link Compact}
+     * @param command a {@link Write}, {@link LeaseGrant}, {@link LeaseRevoke}, {@link Compact} or {@link RaiseRevision}
      */
     record Authenticated(Caller caller, Command command) implements Command {
         public Authenticated {
@@ -71,7 +78,8 @@ public sealed interface Command
             return command instanceof Write
                     || command instanceof LeaseGrant
                     || command instanceof LeaseRevoke
-                    || command instanceof Compact;
+                    || command instanceof Compact
+                    || command instanceof RaiseRevision;
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.List;
  *           11 login             user(length, bytes)  since(varint)  hash of the token(length, bytes)
  *           12 SQL statements    see {@link CommitGroupCodec}
  *           13 SQL pages         see {@link PageChunkCodec}
+ *           14 raise revision    revision(varint)
  * </pre>
  *
  * <p>See {@link TxnCodec} for operations and compares. Fixed-size numbers are big-endian; see {@link ByteWriter} for
@@ -52,6 +53,7 @@ public final class CommandCodec {
     private static final int LOGIN = 11;
     private static final int COMMIT_GROUP = 12;
     private static final int PAGE_CHUNK = 13;
+    private static final int RAISE_REVISION = 14;
 
     private static final int HOST = 0;
     private static final int USER = 1;
@@ -118,6 +120,9 @@ public final class CommandCodec {
         } else if (command instanceof Command.Compact compact) {
             out.octet(COMPACT);
             out.signedNumber(compact.revision());
+        } else if (command instanceof Command.RaiseRevision raise) {
+            out.octet(RAISE_REVISION);
+            out.number(raise.revision());
         } else if (command instanceof Command.SystemWrite write) {
             out.octet(SYSTEM_WRITE);
             SystemTxnCodec.write(out, write.txn());
@@ -218,6 +223,7 @@ public final class CommandCodec {
             case LEASE_REVOKE -> new Command.LeaseRevoke(in.fixedLong());
             case LEASE_CHECKPOINT -> readCheckpoint(in);
             case COMPACT -> new Command.Compact(in.signedNumber());
+            case RAISE_REVISION -> new Command.RaiseRevision(in.number());
             case SYSTEM_WRITE -> new Command.SystemWrite(SystemTxnCodec.read(in));
             case RESTORE_STEP -> RestoreStepCodec.read(in);
             case LOGIN -> new Command.Login(text(in), in.number(), in.bytes());

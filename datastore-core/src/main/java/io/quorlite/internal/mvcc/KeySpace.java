@@ -60,6 +60,11 @@ public interface KeySpace {
      */
     void compact(long revision);
 
+    /** Advances the current revision without changes. The caller must then compact at {@code revision}. Writer only. */
+    default void skipTo(long revision) {
+        throw new UnsupportedOperationException("this key space cannot skip revisions");
+    }
+
     /** A callback that receives the key-value pairs of a {@link KeySpace#scan}. */
     @FunctionalInterface
     interface RowVisitor {

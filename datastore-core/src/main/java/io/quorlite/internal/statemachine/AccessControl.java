@@ -46,7 +46,7 @@ final class AccessControl {
             RequestAuthorizer.require(rights, write.txn(), leases);
         } else if (command instanceof Command.LeaseRevoke revoke) {
             RequestAuthorizer.requireLease(rights, revoke.id(), leases);
-        } else if (command instanceof Command.Compact) {
+        } else if (command instanceof Command.Compact || command instanceof Command.RaiseRevision) {
             rights.requireRoot();
         } else {
             rights.requireUser();

@@ -206,6 +206,9 @@ public final class KvStateMachine {
         if (command instanceof Command.Compact compact) {
             return compact(compact.revision());
         }
+        if (command instanceof Command.RaiseRevision raise) {
+            return raise(raise.revision());
+        }
         if (command instanceof Command.SystemWrite write) {
             return write(write.txn());
         }
@@ -266,6 +269,15 @@ public final class KvStateMachine {
             }
         }
         return new Outcome.LeasesCheckpointed(changed);
+    }
+
+    /** Only a compacted history may have a gap, so the two steps belong together. */
+    private Outcome raise(long revision) {
+        if (revision > keys.currentRevision()) {
+            keys.skipTo(revision);
+        }
+        long current = keys.currentRevision();
+        return current > keys.compactRevision() ? compact(current) : new Outcome.Compacted(current, current);
     }
 
     private Outcome compact(long revision) {

@@ -122,6 +122,9 @@ public final class ApplyBatch implements StoreState.Batch {
             Outcome outcome = machine.apply(proposal.command(), entry.term(), budget);
             metrics.applied(outcome);
             events.add(outcome.events());
+            if (outcome instanceof Outcome.Compacted compacted) {
+                events.reach(compacted.revision());
+            }
             loading |= outcome instanceof Outcome.Loading;
             producedBytes += OutcomeSize.ofEvents(outcome);
             if (outcome instanceof Outcome.CommitGroupOrdered ordered) {

@@ -4,12 +4,17 @@ import io.quorlite.internal.watch.PreviousVersions;
 import io.quorlite.internal.watch.WatchHub;
 import io.quorlite.mvcc.KeyEvent;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Collects the watch events of one batch of applied log entries. Used by the apply thread, for one batch only. */
 final class EventBatch {
     private final List<KeyEvent> events = new ArrayList<>();
     private final PreviousVersions previous;
+
+    /** The store's revision after each compaction, by the number of events that precede the compaction. */
+    private final Map<Integer, Long> reached = new HashMap<>();
 
     /**
      * Creates an empty batch of watch events.
@@ -25,17 +30,31 @@ final class EventBatch {
         events.addAll(added);
     }
 
+    /** Notes the store's revision after a compaction, which may have skipped revisions. */
+    void reach(long revision) {
+        reached.put(events.size(), revision);
+    }
+
     /**
      * Passes the collected events, one revision at a time, to the {@link WatchHub}, which dispatches them to watches.
      */
     void publish(WatchHub hub) {
         for (int from = 0, to; from < events.size(); from = to) {
+            skip(hub, from);
             long main = events.get(from).kv().modRevision();
             to = from + 1;
             while (to < events.size() && events.get(to).kv().modRevision() == main) {
                 to++;
             }
             hub.publish(main, List.copyOf(events.subList(from, to)), previous);
+        }
+        skip(hub, events.size());
+    }
+
+    private void skip(WatchHub hub, int eventsBefore) {
+        Long revision = reached.isEmpty() ? null : reached.get(eventsBefore);
+        if (revision != null) {
+            hub.reset(revision); // does nothing if no revision was skipped
         }
     }
 }

@@ -101,6 +101,15 @@ public final class WritePath {
                 : compacted;
     }
 
+    public CompletableFuture<Long> raiseRevision(long revision, Caller caller) {
+        if (revision < 1 || revision > Revision.MAIN_MAX / 2) {
+            return rejected(
+                    Kind.FUTURE_REVISION, "the revision must be 1 to " + Revision.MAIN_MAX / 2 + ", not " + revision);
+        }
+        return propose(
+                caller, new Command.RaiseRevision(revision), outcome -> ((Outcome.Compacted) outcome).revision());
+    }
+
     public CompletableFuture<LeaseStatus> grantLease(long id, long ttlSeconds, Caller caller) {
         if (ttlSeconds > LeaseTable.TTL_SECONDS_MAX) {
             return rejected(

@@ -149,6 +149,13 @@ public final class SqliteKeySpace implements KeySpace {
     }
 
     @Override
+    public void skipTo(long revision) {
+        writer.requireOpen();
+        lastPacked = Revision.lastOf(revision);
+        writer.revision(revision);
+    }
+
+    @Override
     public void compact(long revision) {
         writer.requireOpen();
         if (revision <= writer.compactRevision() || revision > writer.revision()) {
