@@ -68,7 +68,6 @@ public final class Copier {
             long written = 0;
             while (pairs.next()) {
                 written += syncKey(pairs.inSource(), pairs.inTarget()) ? 1 : 0;
-                target.flushIfStale();
                 progress.accept(++seen);
             }
             target.flush();
@@ -78,6 +77,8 @@ public final class Copier {
 
     private boolean syncKey(@Nullable Entry wanted, @Nullable Entry present) {
         if (wanted != null && present != null && wanted.hasSameContent(present)) {
+            var unused =
+                    grantLease(wanted); // an earlier run has copied the key, and nothing has renewed its lease since
             return false;
         }
         if (present != null && !target.wrote(present)) {
@@ -92,15 +93,20 @@ public final class Copier {
             target.delete(Objects.requireNonNull(present).key());
             return true;
         }
-        if (wanted.isLeased()) {
-            long seconds = source.ttlSeconds(wanted.lease());
-            if (seconds <= 0) {
-                return false; // the lease expired after the key was listed
-            }
-            target.grant(wanted.lease(), seconds);
+        if (!grantLease(wanted)) {
+            return false;
         }
         target.put(wanted);
         return true;
+    }
+
+    /** Grants the key's lease in the target, if it has one. Returns false if the lease expired after the key was listed. */
+    private boolean grantLease(Entry wanted) {
+        long seconds = wanted.isLeased() ? source.ttlSeconds(wanted.lease()) : 0;
+        if (seconds > 0) {
+            target.grant(wanted.lease(), seconds);
+        }
+        return seconds > 0 || !wanted.isLeased();
     }
 
     /**

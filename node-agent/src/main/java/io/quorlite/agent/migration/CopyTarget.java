@@ -20,7 +20,6 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,19 +55,12 @@ public final class CopyTarget implements AutoCloseable {
      */
     private static final int BATCH_BYTES = 512 << 10;
 
-    /**
-     * The age at which buffered writes are sent even if their batch is not full. The keys' leases have already been
-     * granted in the target, and could expire if the writes waited longer.
-     */
-    private static final long BATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final EtcdConnection etcd;
     private final KeyRange range;
     private final ByteString markerKey;
-    private final RecentLeases grantedNanos = new RecentLeases();
+    private final LeaseRenewals renewals;
     private TxnRequest.Builder batch = TxnRequest.newBuilder();
     private int batchBytes;
-    private long batchBegunNanos;
     /**
      * A random ID that this instance writes into the "copy in progress" marker key, to tell its own transactions from
      * those of a concurrent import or export.
@@ -98,6 +90,7 @@ public final class CopyTarget implements AutoCloseable {
                     "Cannot copy to " + etcd.name()
                             + ": kine implements only part of the etcd API, so the target must be etcd");
         }
+        this.renewals = new LeaseRenewals(etcd);
     }
 
     /**
@@ -247,6 +240,7 @@ public final class CopyTarget implements AutoCloseable {
 
             @Override
             public void close() {
+                renewals.close();
                 all.close();
             }
         };
@@ -301,15 +295,13 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Grants a lease with the same ID as in the source, before its keys are written. An existing lease with that ID is
-     * accepted.
+     * Grants a lease with the same ID as in the source, before its keys are written, and keeps it alive until this
+     * target is closed. An existing lease with that ID is accepted.
      */
     void grant(long lease, long seconds) {
-        Long nanos = grantedNanos.get(lease);
-        if (nanos != null && System.nanoTime() - nanos < TimeUnit.SECONDS.toNanos(seconds) / 2) {
+        if (renewals.isKept(lease)) {
             return;
         }
-        grantedNanos.put(lease, System.nanoTime());
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds).build();
         etcd.withRetries(() -> {
@@ -322,6 +314,7 @@ public final class CopyTarget implements AutoCloseable {
                 throw e;
             }
         });
+        renewals.keep(lease, seconds);
     }
 
     void put(Entry entry) {
@@ -339,21 +332,8 @@ public final class CopyTarget implements AutoCloseable {
         if (batch.getSuccessCount() == OPERATIONS_MAX - 1 || batchBytes + bytes > BATCH_BYTES) {
             flush();
         }
-        if (batch.getSuccessCount() == 0) {
-            batchBegunNanos = System.nanoTime();
-        }
         batch.addSuccess(operation);
         batchBytes += bytes;
-    }
-
-    /**
-     * Sends the buffered writes to the target if the oldest has waited for more than a second. Call this for every key,
-     * including keys that need no write, so that a long series of those does not delay the buffered writes.
-     */
-    void flushIfStale() {
-        if (batch.getSuccessCount() > 0 && System.nanoTime() - batchBegunNanos > BATCH_NANOS) {
-            flush();
-        }
     }
 
     /** Sends the buffered writes to the target as one transaction, and waits until it commits. */
@@ -440,6 +420,7 @@ public final class CopyTarget implements AutoCloseable {
 
     @Override
     public void close() {
+        renewals.close();
         etcd.close();
     }
 }

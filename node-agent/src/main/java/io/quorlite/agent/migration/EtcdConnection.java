@@ -14,12 +14,15 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.etcd.proto.rpc.AuthGrpc;
 import io.quorlite.etcd.proto.rpc.AuthenticateRequest;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.LeaseGrpc;
+import io.quorlite.etcd.proto.rpc.LeaseKeepAliveRequest;
+import io.quorlite.etcd.proto.rpc.LeaseKeepAliveResponse;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveResponse;
 import io.quorlite.etcd.proto.rpc.MaintenanceGrpc;
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** A gRPC connection to one etcd-compatible endpoint. Not thread-safe. */
 public final class EtcdConnection implements AutoCloseable {
     private static final String UNIX = "unix:";
+    private static final String UNIX_SECURE = "unixs:";
     private static final String SECURE = "https://";
     private static final String PLAIN = "http://";
 
@@ -64,7 +68,7 @@ public final class EtcdConnection implements AutoCloseable {
     private final RecentLeases ttlSeconds = new RecentLeases();
     private @Nullable String name;
     private final @Nullable EtcdLogin login;
-    private @Nullable String token;
+    private volatile @Nullable String token; // LeaseRenewals reads it on its own thread
 
     private EtcdConnection(
             String address, ManagedChannel channel, @Nullable EventLoopGroup unixLoop, @Nullable EtcdLogin login) {
@@ -136,18 +140,21 @@ public final class EtcdConnection implements AutoCloseable {
 
     /** Returns whether {@code text} is an endpoint URL rather than a file name. */
     public static boolean isAddress(String text) {
-        return text.startsWith(UNIX) || text.startsWith(SECURE) || text.startsWith(PLAIN);
+        return text.startsWith(UNIX)
+                || text.startsWith(UNIX_SECURE)
+                || text.startsWith(SECURE)
+                || text.startsWith(PLAIN);
     }
 
     /**
      * Connects, logs in if a user is given, and requests the server's status.
      *
-     * @param address {@code https://host:port}, {@code http://host:port} or {@code unix:///path}
+     * @param address {@code https://host:port}, {@code http://host:port}, {@code unix:///path} or {@code unixs:///path}
      * @throws AgentException if the endpoint is unreachable or does not respond like etcd
      */
     public static EtcdConnection open(String address, ClientCredentials files) {
-        if (address.startsWith(UNIX)) {
-            return unix(address, files.login());
+        if (address.startsWith(UNIX) || address.startsWith(UNIX_SECURE)) {
+            return unix(address, files);
         }
         boolean secure = address.startsWith(SECURE);
         if (!secure && !address.startsWith(PLAIN)) {
@@ -173,23 +180,25 @@ public final class EtcdConnection implements AutoCloseable {
                 address, builder.maxInboundMessageSize(RESPONSE_BYTES_MAX).build(), null, files.login());
     }
 
-    private static EtcdConnection unix(String address, @Nullable EtcdLogin login) {
-        File socket = new File(address.substring(UNIX.length()).replaceFirst("^//", ""));
+    private static EtcdConnection unix(String address, ClientCredentials files) {
+        File socket = new File(address.replaceFirst("^\\w+:(//)?", ""));
         if (!socket.exists()) {
             throw new AgentException(ExitCode.UNREACHABLE, "NO_SOCKET", "There is no socket " + socket + ".", "");
         }
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(new DomainSocketAddress(socket))
+                .channelType(EpollDomainSocketChannel.class)
+                .maxInboundMessageSize(RESPONSE_BYTES_MAX);
+        if (address.startsWith(UNIX_SECURE)) {
+            // As in etcd's client, the certificate must be valid for the socket's file name, without a port.
+            String host = socket.getName().replaceFirst(":\\d+$", "");
+            builder.sslContext(files.context(address))
+                    .overrideAuthority(host.matches("[a-zA-Z0-9.-]+") ? host : "localhost");
+        } else {
+            builder.usePlaintext();
+        }
         @SuppressWarnings("deprecation") // Netty's replacement for EpollEventLoopGroup changed twice within 4.x
         EventLoopGroup loop = new EpollEventLoopGroup(1);
-        return new EtcdConnection(
-                address,
-                NettyChannelBuilder.forAddress(new DomainSocketAddress(socket))
-                        .channelType(EpollDomainSocketChannel.class)
-                        .eventLoopGroup(loop)
-                        .usePlaintext()
-                        .maxInboundMessageSize(RESPONSE_BYTES_MAX)
-                        .build(),
-                loop,
-                login);
+        return new EtcdConnection(address, builder.eventLoopGroup(loop).build(), loop, files.login());
     }
 
     /**
@@ -218,6 +227,13 @@ public final class EtcdConnection implements AutoCloseable {
         return LeaseGrpc.newBlockingStub(authenticated()).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** Opens a keep-alive stream. Any thread may call it. */
+    StreamObserver<LeaseKeepAliveRequest> keepAlives(StreamObserver<LeaseKeepAliveResponse> responses) {
+        return LeaseGrpc.newStub(authenticated())
+                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                .leaseKeepAlive(responses);
+    }
+
     /**
      * Returns the lease's granted TTL, or 0 if the lease has expired or never existed. Caches the TTL of live leases.
      */
@@ -227,7 +243,7 @@ public final class EtcdConnection implements AutoCloseable {
             return known;
         }
         LeaseTimeToLiveResponse response = timeToLive(lease);
-        if (response.getTTL() <= 0) {
+        if (response.getTTL() < 0) { // a live lease reports 0 in its last second
             return 0;
         }
         ttlSeconds.put(lease, response.getGrantedTTL());
@@ -235,7 +251,7 @@ public final class EtcdConnection implements AutoCloseable {
     }
 
     boolean hasExpired(long lease) {
-        return timeToLive(lease).getTTL() <= 0;
+        return timeToLive(lease).getTTL() < 0;
     }
 
     private LeaseTimeToLiveResponse timeToLive(long lease) {

@@ -3,7 +3,7 @@ package io.quorlite.agent.migration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** An LRU cache from lease ID to a number, such as a TTL or a grant time. Not thread-safe. */
+/** An LRU cache from lease ID to its TTL. Not thread-safe. */
 final class RecentLeases extends LinkedHashMap<Long, Long> {
     private static final long serialVersionUID = 1;
     private static final int LEASES_MAX = 50_000;

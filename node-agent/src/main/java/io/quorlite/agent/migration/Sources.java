@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Opens the source that {@code import --from} names: an etcd-compatible endpoint, an etcd snapshot or kine's SQLite
@@ -26,13 +27,13 @@ public final class Sources {
     /**
      * Opens a source.
      *
-     * @param from an endpoint URL or a file path
+     * @param from a comma-separated list of endpoint URLs, or a file path
      * @param prefix the prefix of the keys to read; empty for all keys
      * @throws AgentException if {@code from} is not a supported source
      */
     public static Source open(String from, Bytes prefix, ClientCredentials files) throws IOException {
         if (EtcdConnection.isAddress(from)) {
-            return new EtcdSource(EtcdConnection.open(from, files), prefix);
+            return new EtcdSource(firstReachable(List.of(from.split(",")), files), prefix);
         }
         Path file = Path.of(from);
         if (!Files.isRegularFile(file)) {
@@ -60,5 +61,21 @@ public final class Sources {
                 "UNKNOWN_FILE",
                 from + " is neither an etcd snapshot file nor kine's SQLite file.",
                 "If it is a Quorlite backup, restore it instead: node-agent restore " + from);
+    }
+
+    /** Connects to the first endpoint that responds. If none does, throws the most specific error. */
+    private static EtcdConnection firstReachable(List<String> endpoints, ClientCredentials files) {
+        try {
+            return EtcdConnection.open(endpoints.get(0).strip(), files);
+        } catch (AgentException first) {
+            if (endpoints.size() == 1 || first.exitCode() == ExitCode.USAGE) {
+                throw first;
+            }
+            try {
+                return firstReachable(endpoints.subList(1, endpoints.size()), files);
+            } catch (AgentException later) {
+                throw later.exitCode() == ExitCode.UNREACHABLE || later.exitCode() == ExitCode.TIMEOUT ? first : later;
+            }
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.agent.migration;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,13 +11,15 @@ import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Accounts;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SingleJdk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +89,37 @@ class CopierTest {
             assertThat(there.grantedTtlSeconds()).isEqualTo(1000);
             assertThat(there.keys()).hasSize(2);
         });
+    }
+
+    @Test
+    @RealTime
+    void keepsShortLeasesAliveUntilTheCopyEnds() {
+        long lease = from.store().grantLease(77, 1000).join().id();
+        from.put(Bytes.utf8("a"), Bytes.EMPTY, lease);
+        from.put(Bytes.utf8("b"), Bytes.EMPTY, lease);
+        try (Source source = from.source();
+                CopyTarget target = to.target()) {
+            target.grant(lease, 3); // as if the source's lease had this TTL, and its owner renewed it
+            long later = to.store().grantLease(0, 4).join().id();
+
+            new Copier(source, target)
+                    .copy(keys -> await(
+                            "a longer lease to expire",
+                            () -> !to.store().leases().join().contains(later)));
+
+            assertThat(to.stored()).containsKeys(Bytes.utf8("a"), Bytes.utf8("b"));
+        }
+    }
+
+    @Test
+    void readsFromTheFirstEndpointThatResponds() throws IOException {
+        from.put("key", "value");
+        String endpoints =
+                "http://127.0.0.1:" + FreePorts.drawOne() + ",unixs://" + folder.resolve("none") + ", " + from.url();
+
+        try (Source source = Sources.open(endpoints, Bytes.EMPTY, new ClientCredentials("--", null, null, null))) {
+            assertThat(source.name()).endsWith(from.url());
+        }
     }
 
     @Test
@@ -217,17 +251,6 @@ class CopierTest {
         }
     }
 
-    /** A pending key's lease could otherwise expire before the key is written. */
-    @Test
-    void flushesPendingBatchBeforeSourceIsExhausted() {
-        Entry first = new Entry(ByteString.copyFromUtf8("first"), ByteString.EMPTY, 0, 1);
-        try (CopyTarget target = to.target()) {
-            Source source = new LongSource(first, () -> to.stored().containsKey(Bytes.utf8("first")));
-
-            assertThat(new Copier(source, target).copy(SILENT)).isEqualTo(1);
-        }
-    }
-
     /** Copies again if {@code finished} allows it, and returns the new receipt. */
     private CopyReceipt copyAll(@Nullable CopyReceipt finished) {
         try (Source source = from.source();
@@ -327,54 +350,6 @@ class CopierTest {
                 @Override
                 public @Nullable Entry next() {
                     return left.isEmpty() ? null : left.remove(0);
-                }
-
-                @Override
-                public void close() {}
-            };
-        }
-
-        @Override
-        public long ttlSeconds(long lease) {
-            return 0;
-        }
-
-        @Override
-        public boolean mayHaveExpired(long lease) {
-            return true;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    /** A source that lists {@code first} and then expired keys until {@code first} has arrived in the target. */
-    private record LongSource(Entry first, BooleanSupplier arrived) implements Source {
-        @Override
-        public String name() {
-            return "long";
-        }
-
-        @Override
-        public EntryCursor entries() {
-            return new EntryCursor() {
-                private int listed;
-
-                @Override
-                public long revision() {
-                    return 1;
-                }
-
-                @Override
-                public @Nullable Entry next() {
-                    if (listed++ == 0) {
-                        return first;
-                    }
-                    if (Thread.currentThread().isInterrupted()) { // interrupted by the test's timeout
-                        throw new IllegalStateException("the first key has not arrived");
-                    }
-                    ByteString key = ByteString.copyFromUtf8(String.format("over %09d", listed));
-                    return arrived.getAsBoolean() ? null : new Entry(key, ByteString.EMPTY, 1, 1);
                 }
 
                 @Override

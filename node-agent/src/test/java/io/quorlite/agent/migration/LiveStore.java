@@ -33,13 +33,16 @@ public final class LiveStore implements AutoCloseable {
         return store;
     }
 
+    String url() {
+        return "http://127.0.0.1:" + server.port();
+    }
+
     public EtcdConnection connect() {
         return connect(null);
     }
 
     EtcdConnection connect(@Nullable EtcdLogin login) {
-        return EtcdConnection.open(
-                "http://127.0.0.1:" + server.port(), new ClientCredentials("--", null, null, null, login));
+        return EtcdConnection.open(url(), new ClientCredentials("--", null, null, null, login));
     }
 
     Source source() {
