@@ -73,7 +73,9 @@ public final class TokenSettings {
         }
         return new TokenSettings(
                 JwtKey.of(
-                        method.toUpperCase(Locale.ROOT), file(options.get(PRIVATE_KEY)), file(options.get(PUBLIC_KEY))),
+                        method.equalsIgnoreCase("EdDSA") ? "EdDSA" : method.toUpperCase(Locale.ROOT),
+                        file(options.get(PRIVATE_KEY)),
+                        file(options.get(PUBLIC_KEY))),
                 lifetime(options.getOrDefault(LIFETIME, "5m")));
     }
 

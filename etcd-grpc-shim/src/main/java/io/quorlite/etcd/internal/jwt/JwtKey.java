@@ -50,16 +50,16 @@ public final class JwtKey {
     /**
      * Creates a JWT key.
      *
-     * @param method the RFC 7518 algorithm name: HS, RS, PS or ES with 256, 384 or 512
+     * @param method the RFC 7518 algorithm name: HS, RS, PS or ES with 256, 384 or 512, or EdDSA
      * @param privateKey the signing key: a PEM private key, or any secret bytes for HS; null for a key that only verifies
      *     tokens
      * @param publicKey the PEM public key or certificate; null to derive it from the private key
      * @throws IllegalArgumentException if the algorithm and keys do not match; the message is suitable for users
      */
     public static JwtKey of(String method, byte @Nullable [] privateKey, byte @Nullable [] publicKey) {
-        if (!method.matches("(HS|RS|PS|ES)(256|384|512)")) {
+        if (!method.matches("(HS|RS|PS|ES)(256|384|512)|EdDSA")) {
             throw new IllegalArgumentException("unknown JWT signing method '" + method
-                    + "'; use HS, RS, PS or ES with 256, 384 or 512, such as RS256");
+                    + "'; use HS, RS, PS or ES with 256, 384 or 512, such as RS256, or EdDSA");
         }
         JWSAlgorithm algorithm = JWSAlgorithm.parse(method);
         try {
@@ -86,7 +86,9 @@ public final class JwtKey {
 
     private static JwtKey pair(JWSAlgorithm algorithm, byte @Nullable [] privatePem, byte @Nullable [] publicPem)
             throws JOSEException {
-        PemKeys keys = new PemKeys(JWSAlgorithm.Family.EC.contains(algorithm) ? "EC" : "RSA");
+        boolean edwards = algorithm.equals(JWSAlgorithm.EdDSA);
+        PemKeys keys =
+                new PemKeys(edwards ? EdDsa.KEY_ALGORITHM : JWSAlgorithm.Family.EC.contains(algorithm) ? "EC" : "RSA");
         PrivateKey signing = privatePem == null ? null : keys.privateKey(privatePem);
         PublicKey verifying;
         if (publicPem != null) {
@@ -96,6 +98,10 @@ public final class JwtKey {
         } else {
             throw new IllegalArgumentException(
                     algorithm + " needs a private key to sign tokens, or a public key to only verify them");
+        }
+        if (edwards) {
+            EdDsa both = new EdDsa(signing, verifying);
+            return new JwtKey(algorithm, signing == null ? null : both, both);
         }
         if (verifying instanceof ECPublicKey point) {
             Curve curve = Curve.forJWSAlgorithm(algorithm).iterator().next();

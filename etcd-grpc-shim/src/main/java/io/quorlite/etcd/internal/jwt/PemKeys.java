@@ -13,6 +13,7 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
 import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.params.ECPublicKeyParameters;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.crypto.params.RSAKeyParameters;
 import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
@@ -23,7 +24,7 @@ import org.bouncycastle.util.io.pem.PemObject;
  * Reads unencrypted PEM keys of one algorithm, in PKCS#8 or OpenSSL's traditional formats. Failures are
  * {@link IllegalArgumentException}s with messages that are suitable for users.
  *
- * @param algorithm EC or RSA
+ * @param algorithm EC, RSA or Ed25519
  */
 record PemKeys(String algorithm) {
     PrivateKey privateKey(byte[] pem) {
@@ -71,7 +72,10 @@ record PemKeys(String algorithm) {
         if (privateKey instanceof ECPrivateKeyParameters key) {
             return new ECPublicKeyParameters(key.getParameters().getG().multiply(key.getD()), key.getParameters());
         }
-        throw new IllegalArgumentException("the key is neither an RSA nor an EC key");
+        if (privateKey instanceof Ed25519PrivateKeyParameters key) {
+            return key.generatePublicKey();
+        }
+        throw new IllegalArgumentException("the key is not an RSA, EC or Ed25519 key");
     }
 
     private interface Reading<T> {

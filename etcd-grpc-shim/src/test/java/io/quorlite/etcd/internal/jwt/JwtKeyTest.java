@@ -94,6 +94,21 @@ class JwtKeyTest {
         return claims;
     }
 
+    @Test
+    void signsAndVerifiesWithEd25519() throws GeneralSecurityException {
+        KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        KeyPair other = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+
+        String token =
+                JwtKey.of("EdDSA", pem("PRIVATE KEY", keys.getPrivate()), null).sign(claims("a"));
+
+        assertThat(JwtKey.of("EdDSA", null, pem("PUBLIC KEY", keys.getPublic())).verify(token))
+                .contains(claims("a"));
+        assertThat(JwtKey.of("EdDSA", null, pem("PUBLIC KEY", other.getPublic()))
+                        .verify(token))
+                .isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"})
     void publicKeyVerifiesTokensSignedWithPrivateKey(String method) throws IOException {
