@@ -13,8 +13,10 @@ import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.roles.QuorumGuard;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -120,10 +122,15 @@ public final class MemberOrders {
      * has not joined yet.
      */
     public CompletableFuture<MemberOutcome> remove(long memberId) {
+        return remove(memberId, false);
+    }
+
+    /** Removes a member like {@link #remove(long)}. With {@code force}, the removal may cost the cluster its quorum. */
+    public CompletableFuture<MemberOutcome> remove(long memberId, boolean force) {
         return withExpectedMembers(ATTEMPTS_MAX, known -> {
             ExpectedMember joiningMember = find(memberId, known);
             return joiningMember == null
-                    ? sendToLeader(MembershipRequest.of(Verb.REMOVE, memberId))
+                    ? sendToLeader(MembershipRequest.of(Verb.REMOVE, memberId, force ? MembershipRequest.FORCE : ""))
                     : replaced(known, joiningMember, null);
         });
     }
@@ -137,6 +144,39 @@ public final class MemberOrders {
                 known -> find(memberId, known) == null
                         ? sendToLeader(MembershipRequest.of(Verb.PROMOTE, memberId))
                         : done(MemberOutcome.NOT_IN_SYNC));
+    }
+
+    /**
+     * Demotes a voter, even the leader, to a learner. Automatic role management, if enabled, may promote it again. The
+     * leader must run release 0.4 or later.
+     *
+     * @param force whether the demotion may cost the cluster its quorum
+     */
+    public CompletableFuture<MemberOutcome> demote(long memberId, boolean force) {
+        return sendToLeader(MembershipRequest.of(Verb.DEMOTE, memberId, force ? MembershipRequest.FORCE : ""));
+    }
+
+    /** Makes a voter the leader, or any other voter if {@code memberId} is 0. The leader must run release 0.4 or later. */
+    public CompletableFuture<Void> transferLeadership(long memberId) {
+        String from = Long.toString(replication.status().leaderId());
+        return poll(MembershipRequest.of(Verb.TRANSFER, memberId, from), new AtomicBoolean())
+                .thenAccept(response -> {
+                    if (MembershipRequest.outcome(response) != MemberOutcome.DONE) {
+                        String[] failure = MembershipRequest.reason(response).split(" ", 2);
+                        throw new DatastoreException(Kind.valueOf(failure[0]), failure[1]);
+                    }
+                });
+    }
+
+    /**
+     * Completes with the leader's reason why {@code action} on a member would cost the cluster its quorum, or with
+     * empty if the action is safe. A refusal takes a few seconds, in which the leader waits for its voters to respond.
+     * The leader must run release 0.4 or later.
+     */
+    public CompletableFuture<Optional<String>> refusal(QuorumGuard.Action action, long memberId) {
+        return poll(MembershipRequest.of(Verb.CHECK, memberId, action.name()), new AtomicBoolean())
+                .thenApply(response ->
+                        Optional.of(MembershipRequest.reason(response)).filter(text -> !text.isEmpty()));
     }
 
     /** Changes a member's peer address. A member that starts at a new address also announces that address itself. */
@@ -203,17 +243,23 @@ public final class MemberOrders {
      * changes are idempotent.
      */
     private CompletableFuture<MemberOutcome> sendToLeader(MembershipRequest request) {
+        AtomicBoolean begun = new AtomicBoolean();
+        return poll(request, begun)
+                .thenApply(MembershipRequest::outcome)
+                .handle((outcome, failure) -> outcome(request, begun.get(), outcome, failure))
+                .thenCompose(Function.identity());
+    }
+
+    /** Completes with the leader's final response. Sets {@code begun} as soon as the change may have started. */
+    private CompletableFuture<byte[]> poll(MembershipRequest request, AtomicBoolean begun) {
         byte[] encoded = request.encode();
-        AtomicBoolean begun = new AtomicBoolean(); // true if the change may have started
-        CompletableFuture<MemberOutcome> result = retries.call(() -> replication
+        return retries.call(() -> replication
                 .askLeader(encoded)
                 .whenComplete((response, failure) -> begun.compareAndSet(
                         false, failure == null ? MembershipRequest.isInProgress(response) : mayHaveArrived(failure)))
                 .thenCompose(response -> MembershipRequest.isOutcome(response)
-                        ? done(MembershipRequest.outcome(response))
+                        ? CompletableFuture.completedFuture(response)
                         : CompletableFuture.failedFuture(LeaderRetries.notLeader())));
-        return result.handle((outcome, failure) -> outcome(request, begun.get(), outcome, failure))
-                .thenCompose(Function.identity());
     }
 
     private static boolean mayHaveArrived(Throwable failure) {
@@ -251,7 +297,7 @@ public final class MemberOrders {
         return switch (verb) {
             case REMOVE -> MemberOutcome.NO_SUCH_MEMBER;
             case PROMOTE -> MemberOutcome.NOT_A_LEARNER;
-            case MOVE -> MemberOutcome.DONE;
+            case MOVE, DEMOTE, TRANSFER, CHECK -> MemberOutcome.DONE;
         };
     }
 

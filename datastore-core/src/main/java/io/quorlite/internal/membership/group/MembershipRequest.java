@@ -11,40 +11,50 @@ import java.util.concurrent.ThreadLocalRandom;
  * {@code number}, which lets the leader recognize it.
  *
  * <pre>
- * request   version:1 = 2 | verb:1 | number:8 | member id:8 | address (MOVE only): UTF-8
- * response  1 not the leader, retry | 2 in progress, retry | 3 + ordinal of a {@link MemberOutcome}
+ * request   version:1 = 2 | verb:1 | number:8 | member id:8 | argument: UTF-8
+ * response  1 not the leader, retry | 2 in progress, retry | 3 + ordinal of a {@link MemberOutcome}, then any reason: UTF-8
  * </pre>
  *
- * @param address the new peer address for {@code MOVE}; empty for other verbs
+ * @param argument depends on the verb; empty if the verb has none
  */
-public record MembershipRequest(Verb verb, long number, long memberId, String address) {
+public record MembershipRequest(Verb verb, long number, long memberId, String argument) {
     private static final byte VERSION = 2; // 1 is a LeaseRequest
     private static final int HEAD_BYTES = 18;
     private static final byte NOT_LEADING = 1;
     private static final byte IN_PROGRESS = 2;
     private static final byte OUTCOMES = 3;
 
+    /** The argument that skips the quorum check of {@code REMOVE} and {@code DEMOTE}. Release 0.3 ignores it. */
+    public static final String FORCE = "force";
+
+    /** The kinds of request. Release 0.3 knows the first three. */
     public enum Verb {
         REMOVE,
         PROMOTE,
-        MOVE
+        /** The argument is the new peer address. */
+        MOVE,
+        DEMOTE,
+        /** Transfers leadership to the member, or to any voter for the id 0. The argument is the former leader's id. */
+        TRANSFER,
+        /** Changes nothing. The argument names a {@code QuorumGuard.Action}, and the response has any reason against it. */
+        CHECK
     }
 
-    /** Creates a request with a new random request id ({@code number}) and no peer address. */
+    /** Creates a request with a new random request id ({@code number}) and no argument. */
     public static MembershipRequest of(Verb verb, long memberId) {
         return of(verb, memberId, "");
     }
 
-    public static MembershipRequest of(Verb verb, long memberId, String address) {
-        return new MembershipRequest(verb, ThreadLocalRandom.current().nextLong(), memberId, address);
+    public static MembershipRequest of(Verb verb, long memberId, String argument) {
+        return new MembershipRequest(verb, ThreadLocalRandom.current().nextLong(), memberId, argument);
     }
 
     PeerAddress target() {
-        return PeerAddress.parse(address);
+        return PeerAddress.parse(argument);
     }
 
     public byte[] encode() {
-        byte[] text = address.getBytes(StandardCharsets.UTF_8);
+        byte[] text = argument.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(HEAD_BYTES + text.length)
                 .put(VERSION)
                 .put((byte) verb.ordinal())
@@ -85,6 +95,19 @@ public record MembershipRequest(Verb verb, long number, long memberId, String ad
 
     public static byte[] encodeOutcome(MemberOutcome outcome) {
         return new byte[] {(byte) (OUTCOMES + outcome.ordinal())};
+    }
+
+    static byte[] encodeOutcome(MemberOutcome outcome, String reason) {
+        byte[] text = reason.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + text.length)
+                .put(encodeOutcome(outcome))
+                .put(text)
+                .array();
+    }
+
+    /** Returns the text after the outcome, which may be empty. */
+    public static String reason(byte[] response) {
+        return new String(response, 1, response.length - 1, StandardCharsets.UTF_8);
     }
 
     public static boolean isInProgress(byte[] response) {

@@ -11,34 +11,19 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.Replication;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.roles.QuorumGuard.Action;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Executes, on the leader, the requests to remove a member, promote it or change its address that members send through
+ * Executes, on the leader, the requests that members send through
  * {@link MemberOrders}. Each request runs once, however often it is retried. Thread-safe; no method blocks.
  */
 public final class MembershipRequestHandler {
-    /**
-     * How long the leader waits for enough voters to respond before it rejects a member's removal as unsafe for the
-     * quorum. Shorter than an etcd client's 5 s timeout.
-     */
-    static final Duration QUORUM_CHECK_TIMEOUT = Duration.ofSeconds(3);
-
-    /**
-     * The maximum age of a voter's last response for that voter to count as reachable when the leader checks whether a
-     * removal keeps the quorum.
-     */
-    private static final Duration RESPONSE_AGE_MAX = Duration.ofSeconds(1);
-
     /**
      * The fraction of the leader's committed log that a learner must have replicated before it can be promoted; the
      * same as in etcd.
@@ -54,8 +39,7 @@ public final class MembershipRequestHandler {
     private final Replication replication;
     private final GroupMembers members;
     private final MemberRecords attributes;
-    private final LeaderRetries quorumChecks;
-    private final LongSupplier nanoClock;
+    private final QuorumCheck quorumChecks;
     private final Map<MembershipRequest, CompletableFuture<byte[]>> requests = new ConcurrentHashMap<>();
 
     MembershipRequestHandler(
@@ -63,8 +47,7 @@ public final class MembershipRequestHandler {
         this.replication = replication;
         this.members = members;
         this.attributes = attributes;
-        this.quorumChecks = new LeaderRetries(QUORUM_CHECK_TIMEOUT.toNanos(), nanoClock);
-        this.nanoClock = nanoClock;
+        this.quorumChecks = new QuorumCheck(nanoClock);
     }
 
     /** Retries the pending checks of whether a member's removal would keep the quorum. Call it periodically. */
@@ -96,9 +79,34 @@ public final class MembershipRequestHandler {
      * yields a response that makes the requester retry.
      */
     private CompletableFuture<byte[]> begin(MembershipRequest request) {
-        return execute(request)
-                .thenApply(MembershipRequest::encodeOutcome)
-                .exceptionally(failure -> MembershipRequest.notLeader());
+        CompletableFuture<byte[]> response = switch (request.verb()) {
+            case CHECK -> check(request);
+            case TRANSFER -> transfer(request);
+            default -> execute(request).thenApply(MembershipRequest::encodeOutcome);
+        };
+        return response.exceptionally(failure -> MembershipRequest.notLeader());
+    }
+
+    private CompletableFuture<byte[]> check(MembershipRequest request) {
+        return refusal(Action.valueOf(request.argument()), request.memberId())
+                .thenApply(refusal -> MembershipRequest.encodeOutcome(
+                        refusal.isEmpty() ? MemberOutcome.DONE : MemberOutcome.UNHEALTHY, refusal.orElse("")));
+    }
+
+    /** Transfers leadership, unless an earlier attempt has. The reason of a failure is its kind and its message. */
+    private CompletableFuture<byte[]> transfer(MembershipRequest request) {
+        long self = replication.status().memberId();
+        boolean done =
+                request.memberId() == 0 ? self != Long.parseLong(request.argument()) : request.memberId() == self;
+        return (done ? CompletableFuture.completedFuture(null) : replication.transferLeadership(request.memberId()))
+                .handle((transferred, failure) -> {
+                    if (failure == null) {
+                        return MembershipRequest.encodeOutcome(MemberOutcome.DONE);
+                    }
+                    DatastoreException error = ExceptionMapper.of(failure);
+                    return MembershipRequest.encodeOutcome(
+                            MemberOutcome.NOT_IN_SYNC, error.kind() + " " + error.getMessage());
+                });
     }
 
     private CompletableFuture<MemberOutcome> execute(MembershipRequest request) {
@@ -108,8 +116,14 @@ public final class MembershipRequestHandler {
         if (member.isEmpty()) {
             return CompletableFuture.completedFuture(MemberOutcome.NO_SUCH_MEMBER);
         }
+        boolean force = request.argument().equals(MembershipRequest.FORCE);
         return switch (request.verb()) {
-            case REMOVE -> remove(member.get());
+            case REMOVE -> withdraw(Action.REMOVE, member.get(), force);
+            case DEMOTE ->
+                member.get().learner()
+                        ? CompletableFuture.completedFuture(MemberOutcome.DONE)
+                        : withdraw(Action.DEMOTE, member.get(), force);
+            case CHECK, TRANSFER -> throw new IllegalArgumentException(request.verb() + " changes no member");
             case PROMOTE -> promote(member.get());
             case MOVE ->
                 replication
@@ -118,19 +132,22 @@ public final class MembershipRequestHandler {
         };
     }
 
-    private CompletableFuture<MemberOutcome> remove(Member member) {
+    /** Removes or demotes a member. */
+    private CompletableFuture<MemberOutcome> withdraw(Action action, Member member, boolean force) {
         boolean last = !member.learner()
                 && replication.members().stream().allMatch(each -> each.learner() || each.id() == member.id());
         if (last) {
             return CompletableFuture.completedFuture(MemberOutcome.LAST_VOTER);
         }
-        return allowed(Action.REMOVE, member.id()).thenCompose(allowed -> {
-            if (!allowed) {
+        CompletableFuture<Optional<String>> checked =
+                force ? CompletableFuture.completedFuture(Optional.empty()) : refusal(action, member.id());
+        return checked.thenCompose(refusal -> {
+            if (refusal.isPresent()) {
                 return CompletableFuture.completedFuture(MemberOutcome.UNHEALTHY);
             }
             return member.id() == replication.status().memberId()
                     ? replication.transferLeadership(0).thenCompose(done -> retryAtNewLeader())
-                    : members.remove(member.id())
+                    : (action == Action.REMOVE ? members.remove(member.id()) : members.demote(member.id()))
                             .handle((done, failure) -> outcome(failure, MemberOutcome.UNHEALTHY))
                             .thenCompose(each -> each);
         });
@@ -141,27 +158,13 @@ public final class MembershipRequestHandler {
         return CompletableFuture.failedFuture(LeaderRetries.notLeader());
     }
 
-    /**
-     * Completes with whether the cluster would keep its quorum after {@code action} is applied to the member. Polls for
-     * up to {@link #QUORUM_CHECK_TIMEOUT} and counts only responses received after the call, because an older response
-     * may be from a voter that has since stopped.
-     */
-    private CompletableFuture<Boolean> allowed(Action action, long memberId) {
-        long startNanos = nanoClock.getAsLong();
+    /** Completes with the reason why the action would cost the quorum, if there is one. Only a leader can judge that. */
+    private CompletableFuture<Optional<String>> refusal(Action action, long memberId) {
         return quorumChecks
-                .call(
-                        () -> {
-                            Duration since = Duration.ofNanos(nanoClock.getAsLong() - startNanos);
-                            return members.refusal(
-                                            action,
-                                            memberId,
-                                            since.compareTo(RESPONSE_AGE_MAX) < 0 ? since : RESPONSE_AGE_MAX)
-                                    .<CompletableFuture<Boolean>>map(reason -> CompletableFuture.failedFuture(
-                                            new ReplicationException(ReplicationException.Kind.OVERLOADED, reason)))
-                                    .orElse(CompletableFuture.completedFuture(true));
-                        },
-                        Set.of(Kind.OVERLOADED))
-                .exceptionally(refused -> false);
+                .await(heardWithin -> members.refusal(action, memberId, heardWithin))
+                .thenCompose(refusal -> replication.status().isLeader()
+                        ? CompletableFuture.completedFuture(refusal)
+                        : retryAtNewLeader());
     }
 
     private CompletableFuture<MemberOutcome> promote(Member member) {
