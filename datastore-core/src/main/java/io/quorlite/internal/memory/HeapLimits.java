@@ -28,6 +28,12 @@ public record HeapLimits(long heapBytes) {
     private static final int WARNING_INDEX_PERCENT = 32;
     private static final int RESULT_PERCENT = 25;
 
+    /** The heap that a request needs on its way into the log, as a multiple of its size, with a margin for others. */
+    private static final int HEAP_PER_REQUEST_BYTE = 24;
+
+    private static final long REQUEST_BYTES_MIN = 10L << 20;
+    private static final long REQUEST_BYTES_MAX = 32L << 20;
+
     public static HeapLimits ofThisProcess() {
         return new HeapLimits(Runtime.getRuntime().maxMemory());
     }
@@ -67,6 +73,11 @@ public record HeapLimits(long heapBytes) {
      */
     public long resultBytes() {
         return percent(RESULT_PERCENT);
+    }
+
+    /** Returns the highest limit on the size of a write request that this heap supports, in bytes. */
+    public int requestBytes() {
+        return (int) Math.max(REQUEST_BYTES_MIN, Math.min(heapBytes / HEAP_PER_REQUEST_BYTE, REQUEST_BYTES_MAX));
     }
 
     private long percent(int percent) {

@@ -2,6 +2,7 @@ package io.quorlite.internal.node;
 
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.kv.proposal.Proposer;
+import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.raft.RaftReplication;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.raft.transport.PeerPort;
@@ -68,6 +69,10 @@ public final class RaftLog {
                         + Math.max(
                                 Proposer.ENTRY_BYTES_MAX + config.requestBytesMax(),
                                 SqlDatabases.COMMIT_GROUP_BYTES_MAX))
+                // Members with equal heaps can then replicate each other's entries, whatever request limits they have.
+                .peerEntryBytesMax(ENTRY_OVERHEAD_BYTES
+                        + Proposer.ENTRY_BYTES_MAX
+                        + HeapLimits.ofThisProcess().requestBytes())
                 .build());
     }
 

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Passes the state machine's requests that bypass the log to the leader's replica. Thread-safe. */
 record LeaderRequests(
         Replica replica, Leadership leadership, @Nullable PeerTransport transport, Duration timeout) {
+    /** The largest response that every member can receive, whatever its heap and release. */
+    private static final int RESPONSE_BYTES_MAX = (16 << 20) - 64;
+
     CompletableFuture<byte[]> ask(byte[] request) {
         Leadership.View view = leadership.view();
         if (view.leading()) {
@@ -58,7 +61,7 @@ record LeaderRequests(
      */
     private byte[] encodeIfFits(byte[] response) {
         byte[] done = PeerResponse.done(response);
-        return transport == null || done.length <= transport.config().payloadBytesMax()
+        return transport == null || done.length <= Math.min(transport.config().payloadBytesMax(), RESPONSE_BYTES_MAX)
                 ? done
                 : PeerResponse.failed(new ReplicationException(
                         Kind.TOO_LARGE,

@@ -93,7 +93,8 @@ public final class RaftReplication implements Replication {
     }
 
     private static PeerTransportConfig transport(RaftConfig config) {
-        int frameBytes = Math.max(FRAME_BYTES, config.entryBytesMax() + FRAME_OVERHEAD_BYTES);
+        int frameBytes = Math.max(
+                FRAME_BYTES, Math.max(config.entryBytesMax(), config.peerEntryBytesMax()) + FRAME_OVERHEAD_BYTES);
         PeerTransportConfig.Builder transport = PeerTransportConfig.builder(
                         config.clusterId(), config.self().id(), config.listen())
                 .port(config.port())

@@ -50,8 +50,8 @@ public final class Proposer {
     static final int PENDING_MAX = 20_000;
 
     /**
-     * The limit on the total size of queued commands. It scales with the heap, but always admits the largest request
-     * (10 MiB).
+     * The limit on the total size of queued commands. It scales with the heap, and always admits the largest request
+     * that the heap supports.
      */
     static final long WAITING_BYTES_MAX =
             Math.min(64L << 20, Math.max(12L << 20, HeapLimits.ofThisProcess().resultBytes()));

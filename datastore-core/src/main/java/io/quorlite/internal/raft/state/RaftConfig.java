@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *     snapshot, unless another member still needs the old entries
  * @param logTailEntries the number of entries retained for followers that lag slightly
  * @param snapshotEntries the number of applied entries between two Raft snapshots, at which the log can be compacted
- * @param entryBytesMax the maximum size of an entry
+ * @param entryBytesMax the maximum size of an entry that this member accepts as a proposal
+ * @param peerEntryBytesMax the maximum size of an entry that another leader may have accepted, if that is larger
  * @param inFlightEntriesMax the maximum number of in-flight proposals on this member
  * @param inFlightBytesMax the maximum total size of in-flight proposals on this member
  */
@@ -53,6 +54,7 @@ public record RaftConfig(
         long logTailEntries,
         long snapshotEntries,
         int entryBytesMax,
+        int peerEntryBytesMax,
         int inFlightEntriesMax,
         long inFlightBytesMax) {
 
@@ -109,6 +111,7 @@ public record RaftConfig(
         private long logTailEntries = 5_000;
         private long snapshotEntries = 10_000;
         private int entryBytesMax = 8 << 20;
+        private int peerEntryBytesMax;
         private int inFlightEntriesMax = 4_096;
         private long inFlightBytesMax = 64L << 20;
 
@@ -174,6 +177,11 @@ public record RaftConfig(
             return this;
         }
 
+        public Builder peerEntryBytesMax(int bytes) {
+            peerEntryBytesMax = bytes;
+            return this;
+        }
+
         public Builder entryBytesMax(int bytes) {
             entryBytesMax = bytes;
             return this;
@@ -207,6 +215,7 @@ public record RaftConfig(
                     logTailEntries,
                     snapshotEntries,
                     entryBytesMax,
+                    peerEntryBytesMax,
                     inFlightEntriesMax,
                     inFlightBytesMax);
         }
