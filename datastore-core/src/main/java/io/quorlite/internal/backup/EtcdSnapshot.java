@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Converts between backups and etcd snapshot files, which {@code etcdctl snapshot save} writes and
@@ -105,16 +106,22 @@ public final class EtcdSnapshot {
     static BackupFacts facts(Path snapshot) throws IOException {
         long[] indexBytes = {0};
         try (EtcdReader data = EtcdReader.open(snapshot)) {
-            data.leases(lease -> indexBytes[0] += IndexSize.ofLeases(1, 0));
-            long revision = data.history((at, kv) -> {
-                boolean first = kv.version() == 1 || at.main() <= data.compactRevision();
-                indexBytes[0] += first
-                        ? IndexSize.of(1, kv.key().length(), 1) + IndexSize.ofLeases(0, kv.lease() == 0 ? 0 : 1)
-                        : IndexSize.of(0, 0, 1);
-            });
+            long revision = countIndexBytes(data, bytes -> indexBytes[0] += bytes);
             long created = Files.getLastModifiedTime(snapshot).toInstant().getEpochSecond();
             return new BackupFacts(0, revision, Files.size(snapshot), StoreFile.SCHEMA, indexBytes[0], created);
         }
+    }
+
+    /** Reports the estimated heap of each lease and key version in turn, and returns the newest revision. */
+    public static long countIndexBytes(EtcdReader data, LongConsumer bytes) throws IOException {
+        data.leases(lease -> bytes.accept(IndexSize.ofLeases(1, 0)));
+        return data.history((at, kv) -> {
+            boolean first = kv.version() == 1 || at.main() <= data.compactRevision();
+            bytes.accept(
+                    first
+                            ? IndexSize.of(1, kv.key().length(), 1) + IndexSize.ofLeases(0, kv.lease() == 0 ? 0 : 1)
+                            : IndexSize.of(0, 0, 1));
+        });
     }
 
     /**

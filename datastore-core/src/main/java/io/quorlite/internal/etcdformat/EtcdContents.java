@@ -88,7 +88,8 @@ public record EtcdContents(
         }
     }
 
-    private static List<String> members(EtcdReader data) throws IOException {
+    /** Returns the members in etcd's JSON format, without removed members. */
+    public static List<String> members(EtcdReader data) throws IOException {
         List<String> removed = new ArrayList<>();
         var unused = data.visitIfPresent("members_removed", (id, value) -> removed.add(text(id)));
         List<String> members = new ArrayList<>();

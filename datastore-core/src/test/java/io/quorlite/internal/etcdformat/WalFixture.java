@@ -50,7 +50,7 @@ public final class WalFixture {
                 new ProtoWriter().number(1, term).number(3, index).message());
     }
 
-    WalFixture snapshot(long index) {
+    public WalFixture snapshot(long index) {
         return record(EtcdWalFile.SNAPSHOT, new ProtoWriter().number(1, index).message());
     }
 

@@ -93,13 +93,18 @@ final class OfflineReplica implements AutoCloseable {
 
     /** Deletes compacted rows, and reports the errors that a member would repair with a snapshot. */
     private void finishStep() throws IOException {
+        sweep(state);
+        requireHealthy();
+    }
+
+    /** Deletes all compacted rows. */
+    static void sweep(StoreState state) {
         state.write((store, machine) -> {
             boolean done = !store.isCompactionPending();
             while (!done) {
                 done = store.compactStep(SWEEP_ROWS);
             }
         });
-        requireHealthy();
     }
 
     /** Checks that every SQL database has all the commits that the applied entries contain. */
@@ -132,7 +137,7 @@ final class OfflineReplica implements AutoCloseable {
     }
 
     /** The application of one entry to the key-value store, and the work that it leaves for afterwards. */
-    private static final class Effects implements StoreState.Batch {
+    static final class Effects implements StoreState.Batch {
         private final CommittedEntry entry;
         private final long revisionMax;
         private final List<Outcome.CommitGroupOrdered> groups = new ArrayList<>();
@@ -143,6 +148,11 @@ final class OfflineReplica implements AutoCloseable {
         Effects(CommittedEntry entry, long revisionMax) {
             this.entry = entry;
             this.revisionMax = revisionMax;
+        }
+
+        /** Returns whether the entry completes an online restore, after which the store must be loaded again. */
+        boolean restores() {
+            return restores;
         }
 
         @Override

@@ -206,7 +206,7 @@ public record MemberIdentity(
      *
      * @throws IOException if {@code file} is corrupt or has an unknown format
      */
-    static MemberIdentity decode(byte[] file) throws IOException {
+    public static MemberIdentity decode(byte[] file) throws IOException {
         String text = new String(file, StandardCharsets.UTF_8);
         int end = text.lastIndexOf(CHECKSUM);
         if (end < 0 || !text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n")) {

@@ -152,6 +152,25 @@ public final class StoppedDirectory implements AutoCloseable {
         return DivergedMarker.of(data.database(), identity().clusterId()).isSet();
     }
 
+    /** Copies the key-value database to the new file {@code target}. */
+    public void copyDatabase(Path target) throws IOException {
+        SqliteStore.copyStopped(data.database(), target);
+    }
+
+    /**
+     * Passes the state machine's log entries after {@code index} to {@code reader}.
+     *
+     * @throws IOException if the log has been compacted beyond {@code index}
+     */
+    public void readLog(long index, StoppedMember.EntryReader reader) throws IOException {
+        StoppedMember member = SingleNodeRecovery.log(data);
+        if (member.firstIndex() > index + 1) {
+            throw new IOException("the Raft log in " + data.raft() + " no longer has entry " + (index + 1)
+                    + "; start the member, and let it catch up");
+        }
+        member.read(index, reader);
+    }
+
     private static boolean isAhead(StorePosition applied, StoppedMember.Position logged) {
         return applied.appliedTerm() > logged.lastTerm()
                 || (applied.appliedTerm() == logged.lastTerm() && applied.appliedIndex() > logged.lastIndex());
