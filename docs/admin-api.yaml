@@ -34,7 +34,7 @@ tags:
   - name: Node
     description: The node that receives the request.
   - name: Members
-    description: Membership and leadership. A follower forwards these requests to the leader.
+    description: Membership and leadership. A follower sends these changes to the leader over the peer port.
   - name: Maintenance
     description: Reclaiming space and finalizing upgrades.
   - name: Keys
@@ -379,6 +379,26 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Compaction'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/revision:
+    post:
+      operationId: raiseRevision
+      tags: [Maintenance]
+      summary: Raise the revision, and compact the whole key history
+      description: A higher revision stays as it is. Needs cluster version 0.4.
+      x-access: operate
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Revision'}
+      responses:
+        '200':
+          description: The store's new revision.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Revision'}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/events/cleanup:
@@ -2060,6 +2080,14 @@ components:
         headerRevision:
           $ref: '#/components/schemas/Int64'
           description: The store's revision when it compacted.
+    Revision:
+      description: A revision of the key-value store.
+      type: object
+      required: [revision]
+      properties:
+        revision:
+          $ref: '#/components/schemas/Int64'
+          description: The revision to reach, or the one that was reached.
     EventsCleanupRequest:
       description: A request to delete Kubernetes events. Unknown fields are rejected.
       type: object

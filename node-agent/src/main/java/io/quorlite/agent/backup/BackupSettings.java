@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The backup settings in a node's configuration.
  *
  * @param on whether this node takes scheduled backups
+ * @param onRequest whether the node takes them only after an operator has set a {@link ClusterSchedule}
  * @param every the backup interval, unless a {@link ClusterSchedule} overrides it
  * @param keep the number of backups to retain, unless a {@link ClusterSchedule} overrides it
  * @param directory the absolute path or the S3 URL of the backups
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupSettings(
         boolean on,
+        boolean onRequest,
         Duration every,
         int keep,
         String directory,
@@ -68,10 +70,11 @@ public record BackupSettings(
     public static BackupSettings of(Configuration config, Path dataDirectory) {
         String schedule = config.text(Key.BACKUP_SCHEDULE).toLowerCase(Locale.ROOT);
         // some YAML parsers read "on" as a string, others as the boolean true
-        boolean on = schedule.equals("on") || schedule.equals("true");
+        boolean onRequest = schedule.equals("cluster");
+        boolean on = onRequest || schedule.equals("on") || schedule.equals("true");
         if (!on && !schedule.equals("off") && !schedule.equals("false")) {
             throw config.invalid(
-                    Key.BACKUP_SCHEDULE, "must be on or off, not '" + config.text(Key.BACKUP_SCHEDULE) + "'");
+                    Key.BACKUP_SCHEDULE, "must be on, off or cluster, not '" + config.text(Key.BACKUP_SCHEDULE) + "'");
         }
         Duration every = config.duration(Key.BACKUP_EVERY);
         if (!isInterval(every)) {
@@ -97,6 +100,7 @@ public record BackupSettings(
         }
         return new BackupSettings(
                 on,
+                onRequest,
                 every,
                 (int) keep,
                 directory,
@@ -126,6 +130,6 @@ public record BackupSettings(
 
     /** Returns the backup schedule from this node's configuration, which applies if no cluster-wide schedule is set. */
     public ClusterSchedule schedule() {
-        return new ClusterSchedule(true, every.toMillis(), keep);
+        return new ClusterSchedule(!onRequest, every.toMillis(), keep);
     }
 }

@@ -13,14 +13,18 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.LoadSettingsBuilder;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -69,11 +73,34 @@ public final class ConfigFiles {
      *
      * @throws AgentException if the file is unreadable or has another form
      */
-    public static Map<?, ?> mapping(Path file) {
+    static Map<?, ?> mapping(Path file) {
+        return mapping(file, LoadSettings.builder(), Load::loadFromString);
+    }
+
+    /**
+     * Parses a YAML file as Go's library does: the last of two equal keys counts, and so does only the first document.
+     *
+     * @param ignored called if a later document has content
+     * @throws AgentException if the file is unreadable, or its first document is neither a mapping nor empty
+     */
+    public static Map<?, ?> firstMapping(Path file, Runnable ignored) {
+        return mapping(file, LoadSettings.builder().setAllowDuplicateKeys(true), (load, text) -> {
+            List<@Nullable Object> documents = new ArrayList<>();
+            load.loadAllFromString(text).forEach(documents::add);
+            if (documents.stream().skip(1).anyMatch(Objects::nonNull)) {
+                ignored.run();
+            }
+            return documents.isEmpty() ? null : documents.get(0);
+        });
+    }
+
+    private static Map<?, ?> mapping(
+            Path file, LoadSettingsBuilder settings, BiFunction<Load, String, @Nullable Object> parser) {
         Object document;
         try {
-            document = new Load(LoadSettings.builder().setLabel(file.toString()).build())
-                    .loadFromString(BLANKS.matcher(TextFile.read(file)).replaceAll(" "));
+            document = parser.apply(
+                    new Load(settings.setLabel(file.toString()).build()),
+                    BLANKS.matcher(TextFile.read(file)).replaceAll(" "));
         } catch (MarkedYamlEngineException e) {
             // the exception's own message quotes the line, which may hold a proxy's password
             String place = e.getProblemMark()

@@ -4,6 +4,8 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * peers                    the other members, for the next start
  * upgrade/                 the progress of an upgrade, and the data for a rollback
  * etcd-command             marks a node that runs as the etcd command
+ * etcd-flags               the flags of that command that a return to etcd needs
  * cluster-over             which member replaced the cluster with recover force-single
  * </pre>
  */
@@ -60,7 +63,8 @@ public record DataFolder(Path root) {
      * Returns the data directory for a command that operates on an existing node and has no {@code --data-dir}. This is
      * normally {@link #byDefault}. It is {@link #RUN_DEFAULT}, the default of {@code node-agent run}, if all of the
      * following hold: the environment names no directory; the normal default has no node; and {@code RUN_DEFAULT}
-     * belongs to this user and contains a PID file.
+     * belongs to this user and contains a PID file. In a container whose first process is a node, that node's directory
+     * is preferred to {@code RUN_DEFAULT}.
      */
     public static DataFolder ofExistingNode(Map<String, String> environment) {
         boolean named = !environment.getOrDefault(Key.DATA_DIR.variable(), "").isBlank();
@@ -71,6 +75,10 @@ public record DataFolder(Path root) {
         if (standard.hasData() || standard.isInitialised()) {
             return standard;
         }
+        Optional<DataFolder> ofContainer = lockedBy(Path.of("/proc/1"));
+        if (ofContainer.isPresent()) {
+            return ofContainer.get();
+        }
         DataFolder local = new DataFolder(ofRun);
         try {
             boolean own = Files.exists(local.pid())
@@ -78,6 +86,29 @@ public record DataFolder(Path root) {
             return own ? local : standard;
         } catch (IOException e) {
             return standard;
+        }
+    }
+
+    /** Returns the data directory whose lock file a process has open. {@code process} is its directory in /proc. */
+    static Optional<DataFolder> lockedBy(Path process) {
+        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
+            for (Path descriptor : descriptors) {
+                Path file = linkTarget(descriptor);
+                if (file.endsWith("lock") && Files.exists(file.resolveSibling("identity"))) {
+                    return Optional.of(new DataFolder(file.resolveSibling("")));
+                }
+            }
+            return Optional.empty();
+        } catch (IOException | DirectoryIteratorException otherUser) {
+            return Optional.empty();
+        }
+    }
+
+    private static Path linkTarget(Path link) {
+        try {
+            return Files.readSymbolicLink(link);
+        } catch (IOException closedMeanwhile) {
+            return link;
         }
     }
 

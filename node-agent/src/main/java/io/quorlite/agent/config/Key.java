@@ -97,7 +97,11 @@ public enum Key {
             "0",
             "the history that automatic compaction keeps, such as 8h or 10000 revisions; 0 disables"
                     + " it, which suits Kubernetes because its API server compacts"),
-    BACKUP_SCHEDULE("backup.schedule", "", "on", "whether this node may create scheduled backups: on or off"),
+    BACKUP_SCHEDULE(
+            "backup.schedule",
+            "",
+            "on",
+            "whether this node may create scheduled backups: on, off, or cluster for only those that 'backup schedule' enables"),
     BACKUP_EVERY("backup.every", "", "12h", "the interval between scheduled backups"),
     BACKUP_KEEP("backup.keep", "", "5", "the number of scheduled backups to keep"),
     BACKUP_DIRECTORY(

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,10 @@ public final class EtcdCommand {
             return 0;
         }
         try {
-            return run(FlagParser.resolve(run, environment), environment);
+            FlagValues flags = FlagParser.resolve(run, environment);
+            return flags.isOn(EtcdFlag.QUORLITE_CHECK)
+                    ? new Preflight(flags, out).run(environment)
+                    : run(flags, environment);
         } catch (IOException | InterruptedException | RuntimeException e) {
             boolean expected =
                     e instanceof AgentException || e instanceof IOException || e instanceof IllegalArgumentException;
@@ -64,8 +68,8 @@ public final class EtcdCommand {
 
     private static int run(FlagValues flags, Map<String, String> environment) throws IOException, InterruptedException {
         String name = flags.text(EtcdFlag.NAME);
-        DataFolder folder = new DataFolder(
-                Path.of(flags.isSet(EtcdFlag.DATA_DIR) ? flags.text(EtcdFlag.DATA_DIR) : name + ".etcd"));
+        DataFolder folder = folder(flags);
+        nameProcess();
         NodeConfiguration translation = new NodeConfiguration(flags);
         Configuration configuration = translation.load(folder, environment);
         if (configuration.isSecured()) {
@@ -79,7 +83,7 @@ public final class EtcdCommand {
         AgentLogging.setLevel(configuration);
         AgentLogging.setOrigin(name, "");
         LogOutputs.set(flags.list(EtcdFlag.LOG_OUTPUTS), rotation(flags));
-        reportUnused(flags);
+        reportUnused(flags, translation);
         NodeSettings settings = NodeSettings.ofFrontEnd(configuration, folder.root());
         if (Files.notExists(folder.root())) {
             Files.createDirectories(folder.root());
@@ -99,20 +103,38 @@ public final class EtcdCommand {
         return result == ExitCode.OK || Files.exists(folder.removedMarker()) ? 0 : 1;
     }
 
-    private static void reportUnused(FlagValues flags) {
+    static DataFolder folder(FlagValues flags) {
+        return new DataFolder(Path.of(
+                flags.isSet(EtcdFlag.DATA_DIR) ? flags.text(EtcdFlag.DATA_DIR) : flags.text(EtcdFlag.NAME) + ".etcd"));
+    }
+
+    /** Renames the process from java to etcd, for pgrep, pidof and monitoring agents. */
+    private static void nameProcess() {
+        try {
+            Files.writeString(Path.of("/proc/self/comm"), "etcd", StandardOpenOption.WRITE);
+        } catch (IOException notLinux) {
+            // the name is only a convenience
+        }
+    }
+
+    /** Logs the flags that do not take effect as they were given, and refuses those that must not be ignored. */
+    static void reportUnused(FlagValues flags, NodeConfiguration translation) {
         Logger log = LoggerFactory.getLogger(EtcdCommand.class);
         flags.warnings().forEach(warning -> log.warn("{}", warning));
+        translation.warnings().forEach(warning -> log.warn("{}", warning));
         flags.unsupported().forEach((flag, value) -> {
             if (flag.handling() == UnsupportedFlag.Handling.REFUSED && !flag.isOff(value)) {
                 throw new AgentException(ExitCode.USAGE, flag + " is not supported: " + flag.reason());
             }
             if (flag.handling() == UnsupportedFlag.Handling.IGNORED) {
                 log.info("ignoring {}: {}", flag, flag.reason());
+            } else if (flag.handling() == UnsupportedFlag.Handling.IGNORED_WITH_WARNING && !flag.isOff(value)) {
+                log.warn("ignoring {}: {}", flag, flag.reason());
             }
         });
     }
 
-    private static LogOutputs.@Nullable Rotation rotation(FlagValues flags) {
+    static LogOutputs.@Nullable Rotation rotation(FlagValues flags) {
         if (!flags.isOn(EtcdFlag.ENABLE_LOG_ROTATION)) {
             return null;
         }

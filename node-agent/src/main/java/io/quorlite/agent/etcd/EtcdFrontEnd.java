@@ -15,13 +15,19 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.MAX_LEARNERS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.WAL_DIR;
 
 import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.routes.DefragRoute;
+import io.quorlite.agent.admin.routes.DefragRoute.DefragResult;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.InPlaceMove;
 import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.etcd.flags.EtcdUrl;
 import io.quorlite.agent.etcd.flags.FlagValues;
+import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.agent.etcd.peer.PeerClient;
 import io.quorlite.agent.etcd.peer.PeerRoutes.Reply;
 import io.quorlite.agent.etcd.peer.PeerServer;
+import io.quorlite.agent.etcd.takeover.EtcdSetup;
+import io.quorlite.agent.etcd.takeover.Placeholder;
 import io.quorlite.agent.etcd.takeover.Takeover;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.FrontEnd;
@@ -35,6 +41,9 @@ import io.quorlite.etcd.TokenSettings;
 import io.quorlite.etcd.internal.ServerHostSettings;
 import io.quorlite.etcd.internal.service.PeerUrls;
 import io.quorlite.internal.node.HostSettings;
+import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -43,6 +52,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +69,7 @@ import org.slf4j.LoggerFactory;
 final class EtcdFrontEnd implements FrontEnd {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdFrontEnd.class);
     private static final String STATUS_PATH = "/quorlite/status";
+    private static final String DEFRAGMENT_PATH = "/quorlite/defragment";
     private static final int STREAMS_MAX = 10_000;
     private static final long POLL_MILLIS = 20;
 
@@ -71,7 +82,11 @@ final class EtcdFrontEnd implements FrontEnd {
     private final HostSettings host;
     private final ServerHostSettings serverHost;
     private final int streamsMax;
+    private final Optional<Replicas> replicas;
     private @Nullable MemberBootstrap bootstrap;
+    private @Nullable StartingProbes probes;
+    private @Nullable Placeholder placeholder;
+    private @Nullable ReplicaKeeper keeper;
 
     /**
      * Validates the flags that it uses.
@@ -88,6 +103,7 @@ final class EtcdFrontEnd implements FrontEnd {
         this.folder = folder;
         this.listeners = listeners;
         this.systemdSocket = systemdSocket;
+        this.replicas = Replicas.of(flags);
         this.clientUrls =
                 flags.urls(ADVERTISE_CLIENT_URLS).stream().map(EtcdUrl::text).toList();
         if (clientUrls.isEmpty()) {
@@ -95,7 +111,7 @@ final class EtcdFrontEnd implements FrontEnd {
         }
         this.access = new AccessConfig(
                 tokens,
-                (int) flags.number(BCRYPT_COST, 4, 31),
+                bcryptCost(flags),
                 flags.isOn(CLIENT_CERT_AUTH) ? AccessConfig::commonName : certificate -> Caller.NOBODY,
                 true);
         long tokenSeconds = flags.number(AUTH_TOKEN_TTL, 0, Integer.MAX_VALUE);
@@ -112,6 +128,12 @@ final class EtcdFrontEnd implements FrontEnd {
         listeners.peers().routes().put("/version", () -> Reply.text(200, Json.write(versions)));
     }
 
+    /** As in etcd, a cost that bcrypt does not support selects the default. */
+    private static int bcryptCost(FlagValues flags) {
+        long cost = flags.number(BCRYPT_COST, 0, Long.MAX_VALUE);
+        return cost < 4 || cost > 31 ? AccessConfig.DEFAULT.bcryptCost() : (int) cost;
+    }
+
     /** As in etcd, a zero interval or timeout turns the server's pings off, and a zero minimum selects gRPC's. */
     private static KeepAlive keepAlive(FlagValues flags) {
         Duration minimum = flags.duration(GRPC_KEEPALIVE_MIN_TIME);
@@ -125,24 +147,78 @@ final class EtcdFrontEnd implements FrontEnd {
 
     @Override
     public Datastore openStore(DatastoreConfig.Builder config) throws IOException, InterruptedException {
-        Takeover.run(
-                folder.root(),
-                flags.text(WAL_DIR).isEmpty() ? null : Path.of(flags.text(WAL_DIR)),
-                listeners.peers().client(),
-                listeners.peers().routes(),
-                () -> PeerServer.start(listeners.peers()));
-        bootstrap = MemberBootstrap.of(flags, folder, listeners.peers());
+        EtcdPeerPort peers = listeners.peers();
+        boolean hasEtcdData = Takeover.hasEtcdData(folder.root(), setup(flags));
+        if (hasEtcdData || isFirstStart() || replicas.isPresent()) {
+            probes = new StartingProbes(listeners.probes(), hasEtcdData);
+        }
+        boolean wiped = Placeholder.isMissing(folder.root()) && !isFirstStart();
+        Takeover.run(folder.root(), setup(flags), peers.client(), peers.routes(), () -> PeerServer.start(peers));
+        moveAsideIfReplaced(wiped);
+        bootstrap = MemberBootstrap.of(flags, folder, peers);
         bootstrap.configure(config);
         Datastore store = Datastore.open(config.clientUrls(clientUrls).build(), host);
-        listeners.peers().routes().put(ClusterListing.PATH, () -> ClusterListing.serve(store));
+        placeholder = Placeholder.keep(folder.root());
+        peers.routes().put(ClusterListing.PATH, () -> Reply.text(200, Json.write(ClusterListing.of(store))));
+        keeper = replicas.map(declared -> ReplicaKeeper.start(declared, store, peers))
+                .orElse(null);
         return store;
+    }
+
+    static EtcdSetup setup(FlagValues flags) {
+        Path wal = flags.path(WAL_DIR);
+        return new EtcdSetup(
+                wal == null ? "" : wal.toAbsolutePath().normalize().toString(),
+                flags.urls(LISTEN_PEER_URLS).stream().anyMatch(EtcdUrl::usesTls));
+    }
+
+    /** Returns whether the member has never been ready in this directory. */
+    private boolean isFirstStart() {
+        return Files.notExists(folder.etcdCommandMarker());
+    }
+
+    /**
+     * Moves the data aside if the cluster no longer has this member and wants a new one in its place.
+     *
+     * @param wiped whether {@code member} was deleted, which is how etcd's runbooks wipe a member
+     */
+    private void moveAsideIfReplaced(boolean wiped) throws IOException, InterruptedException {
+        if (!PreparedDirectory.isCommitted(folder.root())) {
+            return;
+        }
+        boolean removed = Files.exists(folder.removedMarker());
+        MemberIdentity own =
+                MemberIdentity.decode(Files.readAllBytes(folder.root().resolve("identity")));
+        boolean replaced = replicas.isPresent()
+                ? removed
+                        || replicas.get()
+                                .isDropped(
+                                        own.clusterId(),
+                                        own.memberId(),
+                                        listeners.peers().client())
+                : (removed || wiped) && MemberBootstrap.isAddedAgain(flags, own, listeners.peers());
+        if (replaced) {
+            try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
+                LOG.warn(
+                        "the member {} was removed from the cluster, so a new one starts; its data was moved to {}",
+                        Long.toHexString(own.memberId()),
+                        InPlaceMove.moveNodeAside(folder.root()));
+            }
+        } else if (wiped && !removed) {
+            Placeholder.warnOfDeletion(folder.root());
+        }
     }
 
     @Override
     public EtcdServer startServer(
             Datastore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
-            throws IOException {
-        markAsMember();
+            throws IOException, InterruptedException {
+        if (keeper != null && isFirstStart()) {
+            keeper.awaitMajority();
+        }
+        if (probes != null) {
+            probes.close();
+        }
         listeners.deleteStaleSockets();
         return EtcdServer.start(
                 store,
@@ -150,19 +226,27 @@ final class EtcdFrontEnd implements FrontEnd {
                 serverHost.withHostMetrics(nodeMetrics));
     }
 
-    /**
-     * Creates a text file in the place of etcd's database, unless that database exists. k0s takes the file to mean that
-     * the member has joined, and the file keeps etcd from starting an empty cluster in this directory.
-     */
-    private void markAsMember() throws IOException {
-        Path database = folder.root().resolve("member/snap/db");
-        if (Files.notExists(database)) {
-            Files.createDirectories(database.resolveSibling(""));
-            DurableFile.replace(
-                    database,
-                    "This directory belongs to Quorlite, and etcd cannot open it. To move the data to etcd, use"
-                            + " 'etcdctl snapshot save' and 'etcdutl snapshot restore'.\n");
-        }
+    @Override
+    public @Nullable Instant certificateExpiry() {
+        return listeners.certificateExpiry();
+    }
+
+    @Override
+    public void serveDefragmentation(DefragRoute.Local own) {
+        listeners
+                .peers()
+                .routes()
+                .onPost(
+                        DEFRAGMENT_PATH,
+                        request -> Reply.text(
+                                200, Json.write(own.defragment(Long.parseLong(request.parameter("seconds"))))));
+    }
+
+    @Override
+    public DefragResult defragment(Member member, long seconds, Duration timeout) throws IOException {
+        return Json.read(
+                listeners.peers().client().post(member.peerAddress(), DEFRAGMENT_PATH + "?seconds=" + seconds, timeout),
+                DefragResult.class);
     }
 
     @Override
@@ -227,7 +311,7 @@ final class EtcdFrontEnd implements FrontEnd {
             throws IOException, ExecutionException, InterruptedException {
         List<EtcdUrl> urls = flags.urls(INITIAL_ADVERTISE_PEER_URLS);
         PeerAddress address = urls.get(0).address();
-        boolean first = Files.notExists(folder.etcdCommandMarker());
+        boolean first = isFirstStart();
         if (flags.isSet(INITIAL_ADVERTISE_PEER_URLS) && !InitialCluster.sameAddress(address, self.peerAddress())) {
             if (first && store.members().size() == 1) {
                 store.memberOrders().move(self.id(), address).get();
@@ -246,6 +330,19 @@ final class EtcdFrontEnd implements FrontEnd {
                     .store(self.id(), urls.stream().map(EtcdUrl::text).toList())
                     .get();
             DurableFile.replace(folder.etcdCommandMarker(), "");
+        }
+    }
+
+    @Override
+    public void close() {
+        if (keeper != null) {
+            keeper.close();
+        }
+        if (probes != null) {
+            probes.close();
+        }
+        if (placeholder != null) {
+            placeholder.close();
         }
     }
 

@@ -117,6 +117,10 @@ record InitialCluster(List<Member> members, Member self) {
         }
     }
 
+    List<PeerAddress> otherAddresses() {
+        return others().stream().map(Member::peerAddress).toList();
+    }
+
     List<Member> others() {
         return members.stream().filter(member -> !member.equals(self)).toList();
     }

@@ -30,7 +30,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,11 +41,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client, metrics and peer listeners that etcd's URL flags describe. Creating them binds nothing. */
-record Listeners(List<ClientListener> clients, EtcdPeerPort peers) {
+/**
+ * The client, metrics and peer listeners that etcd's URL flags describe. Creating them binds nothing.
+ *
+ * @param probes the TCP metrics listeners again, in the form in which {@link StartingProbes} serves them
+ * @param tls the certificates of the client ports and of the peer port, as far as they use TLS
+ */
+record Listeners(List<ClientListener> clients, EtcdPeerPort peers, List<EtcdPeerPort> probes, List<FileTls> tls) {
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
     /**
@@ -55,10 +63,31 @@ record Listeners(List<ClientListener> clients, EtcdPeerPort peers) {
         if (flags.isSet(LISTEN_CLIENT_URLS) && !flags.isSet(ADVERTISE_CLIENT_URLS)) {
             throw usage(ADVERTISE_CLIENT_URLS + " is required when " + LISTEN_CLIENT_URLS + " is set explicitly");
         }
-        return new Listeners(clients(flags, dataDirectory), peers(flags, dataDirectory));
+        List<EtcdUrl> clientUrls = Stream.of(LISTEN_CLIENT_URLS, LISTEN_CLIENT_HTTP_URLS, LISTEN_METRICS_URLS)
+                .flatMap(flag -> flags.urls(flag).stream())
+                .toList();
+        FileTls clientTls = TlsOptions.CLIENT.load(flags, clientUrls, dataDirectory);
+        List<ClientListener> clients = clients(flags, clientTls);
+        EtcdPeerPort peers = peers(flags, dataDirectory);
+        List<EtcdPeerPort> probes = flags.urls(LISTEN_METRICS_URLS).stream()
+                .filter(url -> !url.isUnix())
+                .map(url -> new EtcdPeerPort(
+                        List.of((InetSocketAddress) url.socketAddress()), url.usesTls() ? clientTls : null, false))
+                .toList();
+        return new Listeners(
+                clients,
+                peers,
+                probes,
+                Stream.concat(Stream.ofNullable(clientTls), Stream.ofNullable(peers.tls()))
+                        .toList());
     }
 
-    private static List<ClientListener> clients(FlagValues flags, Path dataDirectory) throws IOException {
+    /** Returns the earliest expiry time of this member's certificates, or null if it has none. */
+    @Nullable Instant certificateExpiry() {
+        return tls.stream().map(FileTls::expiry).min(Comparator.naturalOrder()).orElse(null);
+    }
+
+    private static List<ClientListener> clients(FlagValues flags, @Nullable FileTls tls) {
         Set<Protocol> http = flags.isOn(ENABLE_GRPC_GATEWAY)
                 ? EnumSet.of(Protocol.PROBES, Protocol.JSON)
                 : EnumSet.of(Protocol.PROBES);
@@ -70,10 +99,6 @@ record Listeners(List<ClientListener> clients, EtcdPeerPort peers) {
         protocols.put(LISTEN_CLIENT_URLS, main);
         protocols.put(LISTEN_CLIENT_HTTP_URLS, http);
         protocols.put(LISTEN_METRICS_URLS, Set.of(Protocol.PROBES));
-        List<EtcdUrl> all = protocols.keySet().stream()
-                .flatMap(flag -> flags.urls(flag).stream())
-                .toList();
-        FileTls tls = TlsOptions.CLIENT.load(flags, all, dataDirectory);
         ConnectionSecurity security = tls == null ? null : new ConnectionSecurity(tls::accepting, tls::revocation);
 
         List<ClientListener> listeners = new ArrayList<>();

@@ -18,20 +18,19 @@ import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
-import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +51,6 @@ record MemberBootstrap(
         boolean joinsAsVoter) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberBootstrap.class);
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration FOUNDER_CHECK_TIMEOUT = Duration.ofSeconds(4);
     private static final long JOIN_PAUSE_MILLIS = 250;
 
     /**
@@ -66,6 +64,11 @@ record MemberBootstrap(
         if (folder.hasData()) {
             return resume(flags, folder);
         }
+        DurableFile.delete(folder.root().resolve(FORCE_NEW_CLUSTER.key())); // it must not apply to later data
+        Optional<Replicas> replicas = Replicas.of(flags);
+        if (replicas.isPresent()) {
+            return new ReplicaBootstrap(replicas.get(), port).await();
+        }
         flags.unsupported().forEach((flag, value) -> {
             if (flag.handling() == UnsupportedFlag.Handling.REFUSED_AT_BOOTSTRAP && !flag.isOff(value)) {
                 throw new AgentException(ExitCode.USAGE, flag + " is not supported: " + flag.reason());
@@ -76,33 +79,60 @@ record MemberBootstrap(
         if (joins) {
             return join(cluster, token, port);
         }
-        requireNewFounder(cluster, port);
-        return new MemberBootstrap(token, cluster.self().peerAddress(), cluster.members(), null, false);
+        return foundOrRejoin(cluster, token, port);
     }
 
     /**
-     * Checks with the peers that already run that none of them is etcd, and that this member has not run before. A proxy
-     * may accept the connection for a peer that is down, so all queries share one short timeout.
+     * Starts with the state {@code new}, after checking with the peers that already run. A launcher such as a
+     * StatefulSet always passes that state, even to a member that was removed and added again.
      */
-    private static void requireNewFounder(InitialCluster cluster, EtcdPeerPort port) throws InterruptedException {
-        List<FutureTask<ClusterListing>> queries = new ArrayList<>();
-        for (Member peer : cluster.others()) {
-            FutureTask<ClusterListing> query = new FutureTask<>(() -> listing(port, peer));
-            DaemonThreads.start("bootstrap-query", query);
-            queries.add(query);
-        }
-        long deadlineNanos = System.nanoTime() + FOUNDER_CHECK_TIMEOUT.toNanos();
-        for (FutureTask<ClusterListing> query : queries) {
-            try {
-                query.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS).members().stream()
-                        .filter(member -> member.id() == cluster.self().id())
-                        .forEach(MemberBootstrap::requireUnstarted);
-            } catch (ExecutionException | TimeoutException e) {
-                if (e.getCause() instanceof AgentException refusal) {
-                    throw refusal;
-                }
-                LOG.debug("a founding member is not running yet", e);
+    private static MemberBootstrap foundOrRejoin(InitialCluster cluster, String token, EtcdPeerPort port)
+            throws InterruptedException {
+        Member self = cluster.self();
+        for (ClusterListing listing : ClusterListing.fetchAll(port.client(), cluster.otherAddresses())) {
+            Optional<Listed> founder = listing.member(self.id());
+            Optional<Listed> added = founder.isPresent() ? Optional.empty() : listing.at(self.peerAddress());
+            if (added.isPresent()) {
+                return invited(token, self.peerAddress(), listing, added.get());
             }
+            if (founder.isEmpty() && listing.current()) {
+                throw notAdded(cluster, port);
+            }
+            founder.ifPresent(MemberBootstrap::requireUnstarted);
+        }
+        return new MemberBootstrap(token, self.peerAddress(), cluster.members(), null, false);
+    }
+
+    private static MemberBootstrap invited(String token, PeerAddress address, ClusterListing listing, Listed member) {
+        requireUnstarted(member);
+        var invitation = new DatastoreConfig.Invitation(listing.clusterId(), member.id());
+        return new MemberBootstrap(token, address, List.of(), invitation, !member.learner());
+    }
+
+    private static AgentException notAdded(InitialCluster cluster, EtcdPeerPort port) {
+        PeerAddress address = cluster.self().peerAddress();
+        return new AgentException(
+                ExitCode.CONFLICT,
+                "cannot join: the cluster has no member with the peer address " + address
+                        + ". Add the member first: etcdctl member add "
+                        + cluster.self().name()
+                        + " --peer-urls=" + (port.usesTls() ? "https://" : "http://") + address);
+    }
+
+    /**
+     * Returns whether the cluster expects a new member at this member's address, in the place of {@code own}. Blocks
+     * while it queries the peers.
+     */
+    static boolean isAddedAgain(FlagValues flags, MemberIdentity own, EtcdPeerPort port) throws InterruptedException {
+        try {
+            InitialCluster cluster = InitialCluster.of(flags, port.usesTls());
+            return ClusterListing.fetchAll(port.client(), cluster.otherAddresses()).stream()
+                    .filter(listing -> listing.member(own.memberId()).isEmpty())
+                    .flatMap(listing -> listing.at(cluster.self().peerAddress()).stream())
+                    .anyMatch(member -> !member.started());
+        } catch (AgentException e) { // a member with data does not depend on --initial-cluster
+            LOG.debug("cannot query the members in {}", INITIAL_CLUSTER, e);
+            return false;
         }
     }
 
@@ -111,9 +141,12 @@ record MemberBootstrap(
             if (!directory.identity().name().equals(flags.text(NAME))) {
                 directory.rename(flags.text(NAME));
             }
-            if (flags.isOn(FORCE_NEW_CLUSTER) && directory.position().members().size() != 1) {
+            Path request = folder.root().resolve(FORCE_NEW_CLUSTER.key());
+            if ((flags.isOn(FORCE_NEW_CLUSTER) || Files.exists(request))
+                    && directory.position().members().size() != 1) {
                 directory.formNewGroup(new SecureRandom().nextLong(1, Long.MAX_VALUE));
             }
+            DurableFile.delete(request);
             MemberIdentity identity = directory.identity();
             PeerAddress address = identity.networked()
                     ? identity.self().peerAddress()
@@ -131,14 +164,11 @@ record MemberBootstrap(
         do {
             for (Member peer : cluster.others()) {
                 try {
-                    ClusterListing listing = listing(port, peer);
+                    ClusterListing listing = ClusterListing.fetch(port.client(), peer.peerAddress());
                     listed = true;
-                    for (Listed member : listing.members()) {
-                        if (InitialCluster.sameAddress(PeerAddress.parse(member.address()), address)) {
-                            requireUnstarted(member);
-                            var invitation = new DatastoreConfig.Invitation(listing.clusterId(), member.id());
-                            return new MemberBootstrap(token, address, List.of(), invitation, !member.learner());
-                        }
+                    Optional<Listed> member = listing.at(address);
+                    if (member.isPresent()) {
+                        return invited(token, address, listing, member.get());
                     }
                 } catch (IOException e) {
                     problems.put(peer.toString(), ErrorTranslator.describe(e));
@@ -147,31 +177,12 @@ record MemberBootstrap(
             TimeUnit.MILLISECONDS.sleep(JOIN_PAUSE_MILLIS);
         } while (!listed && !cluster.others().isEmpty() && System.nanoTime() - deadlineNanos < 0);
         if (listed) {
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "cannot join: the cluster has no member with the peer address " + address
-                            + ". Add the member first: etcdctl member add "
-                            + cluster.self().name()
-                            + " --peer-urls=" + (port.usesTls() ? "https://" : "http://") + address);
+            throw notAdded(cluster, port);
         }
         throw new AgentException(
                 ExitCode.UNREACHABLE,
                 "cannot fetch cluster info from peer urls " + problems + ". With " + INITIAL_CLUSTER_STATE
                         + "=existing, " + INITIAL_CLUSTER + " must name a running member of the cluster");
-    }
-
-    private static ClusterListing listing(EtcdPeerPort port, Member peer) throws IOException {
-        try {
-            return ClusterListing.fetch(port.client(), peer.peerAddress());
-        } catch (ClusterListing.NotQuorliteException e) {
-            if (port.client().isEtcd(peer.peerAddress())) {
-                throw new AgentException(
-                        ExitCode.CONFLICT,
-                        "the member " + peer + " runs etcd, and Quorlite cannot share a cluster with etcd members."
-                                + " Stop all etcd members, then start Quorlite on each with its data directory");
-            }
-            throw e;
-        }
     }
 
     /** Refuses to give an empty directory the id of a member that may have acknowledged writes or cast votes. */
@@ -182,8 +193,7 @@ record MemberBootstrap(
                     ExitCode.CONFLICT,
                     "member " + id + " has already been bootstrapped, but its data directory is empty. Restore the"
                             + " directory, or run 'etcdctl member remove " + id
-                            + "' and 'etcdctl member add', and start with "
-                            + INITIAL_CLUSTER_STATE + "=existing");
+                            + "' and 'etcdctl member add', and start again");
         }
     }
 

@@ -17,13 +17,21 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERV
 
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.config.Setting;
+import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.etcd.flags.EtcdFlag;
 import io.quorlite.agent.etcd.flags.FlagValues;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.internal.memory.HeapLimits;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Translates etcd's flags to the node's own settings. A flag that is set has the highest precedence, and a flag's
@@ -39,17 +47,24 @@ final class NodeConfiguration {
     private static final long SNAPSHOT_ENTRIES_MIN = 10;
     private static final long ENTRIES_MAX = 1L << 40;
 
+    private static final Duration RETENTION_MAX = Duration.ofDays(366);
+
     private final FlagValues flags;
+    private final List<String> warnings = new ArrayList<>();
     private final Map<Key, Setting> defaults = new EnumMap<>(Key.class);
     private final Map<Key, Setting> given = new EnumMap<>(Key.class);
 
     NodeConfiguration(FlagValues flags) {
         this.flags = flags;
         given.put(Key.NAME, new Setting(flags.text(NAME), NAME.toString()));
-        defaults.put(Key.BACKUP_SCHEDULE, new Setting("off", "default")); // etcd's volumes are sized without backups
+        defaults.put(
+                Key.BACKUP_SCHEDULE, new Setting("cluster", "default")); // etcd's volumes are sized without backups
         // The node replaces a hung leader after four to eight of its timeouts, and etcd after one to two of its own.
         // Half of etcd's default is the node's default.
-        put(Key.ELECTION_TIMEOUT, ELECTION_TIMEOUT, flags.number(ELECTION_TIMEOUT, 100, 50_000) / 2 + "ms");
+        put(
+                Key.ELECTION_TIMEOUT,
+                ELECTION_TIMEOUT,
+                Math.max(100, flags.number(ELECTION_TIMEOUT, 1, 50_000)) / 2 + "ms");
         put(Key.SNAPSHOT_ENTRIES, SNAPSHOT_COUNT, Math.max(SNAPSHOT_ENTRIES_MIN, entries(SNAPSHOT_COUNT, 10_000)));
         put(Key.LOG_TAIL_ENTRIES, SNAPSHOT_CATCHUP_ENTRIES, entries(SNAPSHOT_CATCHUP_ENTRIES, 5_000));
         long quota = flags.number(QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
@@ -61,23 +76,82 @@ final class NodeConfiguration {
                         : quota < 0
                                 ? QUOTA_BYTES_UNLIMITED
                                 : Math.max(QUOTA_BYTES_MIN, Math.min(quota, QUOTA_BYTES_UNLIMITED)));
-        put(Key.MAX_REQUEST_BYTES, MAX_REQUEST_BYTES, flags.number(MAX_REQUEST_BYTES, 64 << 10, 10 << 20));
-        put(Key.MAX_TXN_OPS, MAX_TXN_OPS, flags.number(MAX_TXN_OPS, 1, Long.MAX_VALUE));
+        put(
+                Key.MAX_REQUEST_BYTES,
+                MAX_REQUEST_BYTES,
+                limited(
+                        MAX_REQUEST_BYTES,
+                        NodeSettings.REQUEST_LIMIT_MIN,
+                        HeapLimits.ofThisProcess().requestBytes()));
+        put(Key.MAX_TXN_OPS, MAX_TXN_OPS, limited(MAX_TXN_OPS, 1, NodeSettings.OPERATIONS_LIMIT_MAX));
         put(Key.COMPACTION_MODE, AUTO_COMPACTION_MODE, flags.choice(AUTO_COMPACTION_MODE, "periodic", "revision"));
-        put(Key.COMPACTION_RETENTION, AUTO_COMPACTION_RETENTION, flags.text(AUTO_COMPACTION_RETENTION));
+        put(Key.COMPACTION_RETENTION, AUTO_COMPACTION_RETENTION, retention());
         Duration progress = flags.duration(WATCH_PROGRESS_NOTIFY_INTERVAL);
         put(
                 Key.WATCH_PROGRESS_INTERVAL,
                 WATCH_PROGRESS_NOTIFY_INTERVAL,
-                progress.isZero() ? "10m" : Math.max(100, progress.toMillis()) + "ms"); // as etcd treats these values
+                progress.isZero()
+                        ? "10m"
+                        : Math.max(100, Math.min(progress.toMillis(), TimeUnit.DAYS.toMillis(1)))
+                                + "ms"); // as etcd treats these values
         put(Key.CORS, CORS, flags.text(CORS));
         put(Key.AUTH_TOKEN, AUTH_TOKEN, flags.text(AUTH_TOKEN));
-        String level = flags.choice(LOG_LEVEL, "debug", "info", "warn", "error", "panic", "fatal");
-        put(Key.LOG_LEVEL, LOG_LEVEL, level.equals("panic") || level.equals("fatal") ? "error" : level);
+        String level = flags.text(LOG_LEVEL).toLowerCase(Locale.ROOT);
+        if (!List.of("debug", "info", "warn", "error", "dpanic", "panic", "fatal")
+                .contains(level)) {
+            throw flags.invalid(LOG_LEVEL, "use one of debug, info, warn, error, panic, fatal");
+        }
+        put(Key.LOG_LEVEL, LOG_LEVEL, level.endsWith("panic") || level.equals("fatal") ? "error" : level);
         put(
                 Key.LOG_FORMAT,
                 LOG_FORMAT,
                 flags.choice(LOG_FORMAT, "json", "console").replace("console", "text"));
+    }
+
+    /** Returns the messages about values that do not take effect as they were given. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Returns the nearest value that the node supports. */
+    private long limited(EtcdFlag flag, long min, long max) {
+        long wanted = flags.number(flag, 0, Long.MAX_VALUE);
+        long used = Math.max(min, Math.min(wanted, max));
+        if (used != wanted) {
+            warnings.add(flag + " is " + wanted + ", but Quorlite uses " + used
+                    + ", and rejects only the requests above that limit; see docs/etcd-differences.md");
+        }
+        return used;
+    }
+
+    /** Returns the retention. etcd reads a duration in the revision mode as one revision per nanosecond. */
+    private String retention() {
+        String text = flags.text(AUTO_COMPACTION_RETENTION);
+        if (flags.text(AUTO_COMPACTION_MODE).equals("revision")) {
+            if (text.matches("\\d{1,18}")) {
+                return text;
+            }
+            long revisions = flags.duration(AUTO_COMPACTION_RETENTION).toNanos();
+            warnings.add(AUTO_COMPACTION_RETENTION + " is " + text + " in the revision mode, which keeps " + revisions
+                    + " revisions, as in etcd; give a number of revisions, or use the periodic mode");
+            return Long.toString(revisions);
+        }
+        Duration time = text.matches("\\d{1,12}") ? Duration.ofHours(Long.parseLong(text)) : nodeDuration(text);
+        if (time.compareTo(RETENTION_MAX) > 0) {
+            warnings.add(AUTO_COMPACTION_RETENTION + " is " + text
+                    + ", which exceeds 366 days, so the history is never compacted");
+            return "0";
+        }
+        return time.isZero() || time.toSeconds() > 0 ? time.toSeconds() + "s" : "1s";
+    }
+
+    /** Parses a duration in Go's syntax, or in the node's, which also has days. */
+    private Duration nodeDuration(String text) {
+        try {
+            return flags.duration(AUTO_COMPACTION_RETENTION);
+        } catch (AgentException notGo) {
+            return DurationText.parse(AUTO_COMPACTION_RETENTION.toString(), text, "h");
+        }
     }
 
     /** Returns a number of log entries. As in etcd, 0 selects the default. */

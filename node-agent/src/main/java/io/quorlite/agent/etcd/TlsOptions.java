@@ -48,10 +48,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The TLS flags of the client ports or of the peer port. etcd drops some combinations of them with a warning; here each
- * flag takes effect or fails the start.
+ * The TLS flags of the client ports or of the peer port. etcd drops some combinations of them with a warning; here a
+ * flag that restricts access takes effect or fails the start. The exception is the peer flags beside http URLs, which
+ * launchers pass because a cluster's peer scheme cannot be changed by flags alone.
  *
  * @param side {@code client} or {@code peer}, which also names the directory of a self-signed certificate
  */
@@ -66,6 +69,8 @@ record TlsOptions(
         EtcdFlag allowedCommonNames,
         EtcdFlag allowedHosts,
         EtcdFlag selfSigned) {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsOptions.class);
+
     static final TlsOptions CLIENT = new TlsOptions(
             "client",
             LISTEN_CLIENT_URLS,
@@ -100,10 +105,20 @@ record TlsOptions(
                 TlsVersions.of(flags.text(TLS_MIN_VERSION), flags.text(TLS_MAX_VERSION), flags.list(CIPHER_SUITES));
         List<EtcdFlag> needCa = List.of(certificateAuth, revocations, allowedCommonNames, allowedHosts);
         if (urls.stream().noneMatch(EtcdUrl::usesTls)) {
-            refuseChanged(
-                    flags,
-                    Stream.concat(Stream.of(certificate, key, trustedCa, selfSigned), needCa.stream()),
-                    "no URL in " + listenUrls + " uses TLS; use an https URL, or remove the flag");
+            List<EtcdFlag> restricting =
+                    Stream.concat(Stream.of(trustedCa), needCa.stream()).toList();
+            if (!isPeer()) {
+                refuseChanged(
+                        flags,
+                        restricting.stream(),
+                        "no URL in " + listenUrls + " uses TLS; use an https URL, or remove the flag");
+            }
+            List<EtcdFlag> unused = Stream.concat(Stream.of(certificate, key, selfSigned), restricting.stream())
+                    .filter(flags::isChanged)
+                    .toList();
+            if (!unused.isEmpty()) {
+                LOG.warn("ignoring {}: no URL in {} uses TLS, so {}s are not authenticated", unused, listenUrls, side);
+            }
             return null;
         }
         if (!flags.isSet(trustedCa)) {

@@ -1,6 +1,7 @@
 package io.quorlite.agent.http;
 
 import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -223,9 +224,16 @@ public record AdminResponse(int status, String body) {
             receiver.receive(in, length);
             return new AdminResponse(status, "");
         }
-        if (length < 0 || length > BODY_BYTES_MAX) {
-            throw new IOException(
-                    "the response's Content-Length is missing or exceeds " + BODY_BYTES_MAX + " bytes: " + length);
+        if (length < 0) {
+            throw new IOException("the response has no Content-Length");
+        }
+        if (length > BODY_BYTES_MAX) {
+            throw new AgentException(
+                    ExitCode.INTERNAL_ERROR,
+                    "TOO_LARGE",
+                    "The node's response has " + length + " bytes, and this command reads at most " + BODY_BYTES_MAX
+                            + ".",
+                    "Read such a value with etcdctl.");
         }
         byte[] body = in.readNBytes((int) length);
         if (body.length < length) {

@@ -32,7 +32,7 @@ final class ClientPorts {
             DataFolder folder,
             @Nullable Security security,
             @Nullable FrontEnd frontEnd)
-            throws IOException {
+            throws IOException, InterruptedException {
         EtcdServerConfig.Builder config = EtcdServerConfig.builder()
                 .electionTimeout(settings.electionTimeout())
                 .requestBytesMax(settings.requestBytesMax())

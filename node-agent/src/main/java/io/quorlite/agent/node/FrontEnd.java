@@ -1,20 +1,23 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.routes.DefragRoute;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.replication.Member;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a node that the {@code etcd} command supplies in place of the node's own addresses, certificates and
  * membership.
  */
-public interface FrontEnd {
+public interface FrontEnd extends DefragRoute.Peers, AutoCloseable {
     /** Completes the configuration with the member's identity and peer port, and opens the store. */
     Datastore openStore(DatastoreConfig.Builder config) throws IOException, InterruptedException;
 
@@ -25,9 +28,15 @@ public interface FrontEnd {
      */
     EtcdServer startServer(
             Datastore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
-            throws IOException;
+            throws IOException, InterruptedException;
 
     NodeStatus.Addresses addresses();
+
+    /** Returns the earliest expiry time of the node's certificates, or null if it has none. */
+    @Nullable Instant certificateExpiry();
+
+    /** Lets the other members defragment this node. */
+    void serveDefragmentation(DefragRoute.Local own);
 
     /** Serves this node's status to the other members. */
     void serveStatus(Supplier<NodeStatus> own);
@@ -40,4 +49,8 @@ public interface FrontEnd {
 
     /** Called in the JVM's shutdown hook, after a signal or a stop request has closed the node. */
     void stoppedOnRequest();
+
+    /** Called after the store has closed, or has failed to open. */
+    @Override
+    void close();
 }

@@ -8,6 +8,7 @@ import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.admin.routes.BackupRoute;
 import io.quorlite.agent.admin.routes.BackupScheduleRoute;
+import io.quorlite.agent.admin.routes.DefragRoute;
 import io.quorlite.agent.admin.routes.RestoreRoute;
 import io.quorlite.agent.admin.routes.RunningConfiguration;
 import io.quorlite.agent.admin.server.AdminCaller.Access;
@@ -114,6 +115,9 @@ final class Node implements AutoCloseable {
         if (security != null) {
             security.requireCurrentCluster();
         }
+        if (frontEnd != null) {
+            register(components, frontEnd);
+        }
         Datastore store = register(
                 components,
                 frontEnd == null
@@ -134,8 +138,10 @@ final class Node implements AutoCloseable {
         LocalNode local = local(settings, store, security, frontEnd);
         StatusSource status =
                 register(components, new StatusSource(local, frontEnd == null ? null : frontEnd::statusOf));
+        DefragRoute defragmentation = new DefragRoute(local, frontEnd);
         if (frontEnd != null) {
             frontEnd.serveStatus(status::local);
+            frontEnd.serveDefragmentation(defragmentation::defragmentLocally);
         }
         EtcdServer server = register(components, ClientPorts.start(local, settings, folder, security, frontEnd));
         Admissions admissions = security == null ? null : security.admissions(store);
@@ -169,7 +175,7 @@ final class Node implements AutoCloseable {
         status.reportFsyncs(activity::fsyncs);
         BackupRoute backups = new BackupRoute(
                 store, () -> activity.record(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
-        Routes routes = AdminRoutes.create(local, status, running, server, secured)
+        Routes routes = AdminRoutes.create(local, status, running, server, secured, defragmentation)
                 .add("GET", BackupScheduleRoute.PATH, Access.READ, schedule::show)
                 .add("POST", BackupScheduleRoute.PATH, Access.OPERATE, schedule::change);
         backups.addTo(routes, () -> Security.exportCa(security, store));
@@ -265,7 +271,9 @@ final class Node implements AutoCloseable {
                 store.system(),
                 store.membership(),
                 security == null ? null : security.clientContext(),
-                () -> security == null ? null : security.certificateExpiry(),
+                frontEnd != null
+                        ? frontEnd::certificateExpiry
+                        : () -> security == null ? null : security.certificateExpiry(),
                 Node::exitSoon);
     }
 

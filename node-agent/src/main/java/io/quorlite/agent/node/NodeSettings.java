@@ -14,6 +14,7 @@ import io.quorlite.agent.tracing.TraceSettings;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.TokenSettings;
+import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.RoleTargets;
@@ -81,15 +82,15 @@ public record NodeSettings(
      * The lowest value that {@code requests.maxBytes} may be set to. The requests that node-agent's own commands send
      * need this much.
      */
-    private static final long REQUEST_LIMIT_MIN = 64 << 10;
+    public static final long REQUEST_LIMIT_MIN = 64 << 10;
 
     /**
      * The highest value that {@code requests.maxBytes} may be set to. Forwarding between members supports requests of
-     * this size, whatever value each member has configured.
+     * this size, whatever value and heap each member has. The limit of the {@code etcd} command grows with the heap.
      */
     private static final long REQUEST_LIMIT_MAX = 10 << 20;
 
-    private static final long OPERATIONS_LIMIT_MAX = 100_000;
+    public static final long OPERATIONS_LIMIT_MAX = 100_000;
 
     /** Matches a valid CORS setting: {@code *}, or an origin as browsers send it, without a path. */
     private static final Pattern ORIGIN = Pattern.compile("\\*|https?://[^/\\s]+");
@@ -105,16 +106,20 @@ public record NodeSettings(
         if (!new DataFolder(dataDirectory).hasData()) { // an existing node keeps its name, even an invalid one
             LeafIdentity.requireName(config.where(Key.NAME), config.text(Key.NAME, () -> "default"));
         }
-        return read(config, dataDirectory, initialCluster, clusterToken);
+        return read(config, dataDirectory, initialCluster, clusterToken, REQUEST_LIMIT_MAX);
     }
 
     /** Reads and validates the settings of a node whose {@link FrontEnd} replaces the addresses and the members. */
     public static NodeSettings ofFrontEnd(Configuration config, Path dataDirectory) {
-        return read(config, dataDirectory, "", "");
+        return read(config, dataDirectory, "", "", HeapLimits.ofThisProcess().requestBytes());
     }
 
     private static NodeSettings read(
-            Configuration config, Path dataDirectory, String initialCluster, String clusterToken) {
+            Configuration config,
+            Path dataDirectory,
+            String initialCluster,
+            String clusterToken,
+            long requestLimitMax) {
         config.logLevel(); // called only for validation
         config.isLogStructured();
         TraceSettings.of(config);
@@ -151,7 +156,7 @@ public record NodeSettings(
                 quota(config),
                 sqlQuota(config),
                 sqlStatementTimeout(config),
-                requestBytesMax(config),
+                requestBytesMax(config, requestLimitMax),
                 operationsMax(config),
                 config.number(Key.SNAPSHOT_ENTRIES, 10),
                 config.number(Key.LOG_TAIL_ENTRIES, 0),
@@ -277,11 +282,12 @@ public record NodeSettings(
         return bytes;
     }
 
-    private static int requestBytesMax(Configuration config) {
+    private static int requestBytesMax(Configuration config, long limitMax) {
         long bytes = config.size(Key.MAX_REQUEST_BYTES);
-        if (bytes < REQUEST_LIMIT_MIN || bytes > REQUEST_LIMIT_MAX) {
+        if (bytes < REQUEST_LIMIT_MIN || bytes > limitMax) {
             throw config.invalid(
-                    Key.MAX_REQUEST_BYTES, "must be 64KiB to 10MiB, not " + config.text(Key.MAX_REQUEST_BYTES));
+                    Key.MAX_REQUEST_BYTES,
+                    "must be 64KiB to " + (limitMax >> 20) + "MiB, not " + config.text(Key.MAX_REQUEST_BYTES));
         }
         return (int) bytes;
     }

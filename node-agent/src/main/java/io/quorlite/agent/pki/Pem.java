@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Reads and writes certificates and private keys in PEM format. */
 public final class Pem {
@@ -41,11 +40,16 @@ public final class Pem {
 
     /** Parses the certificates in a file that may also contain keys and comments, as Go's TLS library accepts it. */
     public static List<X509Certificate> certificateBlocks(String text) throws CertificateException {
-        return certificates(CERTIFICATE_BLOCK
-                .matcher(text)
-                .results()
-                .map(MatchResult::group)
-                .collect(Collectors.joining("\n")));
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (MatchResult block : CERTIFICATE_BLOCK.matcher(text).results().toList()) {
+            certificates.add((X509Certificate) factory.generateCertificate(
+                    new ByteArrayInputStream(block.group().getBytes(StandardCharsets.UTF_8))));
+        }
+        if (certificates.isEmpty()) {
+            throw new CertificateException("no certificate found in the PEM data");
+        }
+        return List.copyOf(certificates);
     }
 
     /**

@@ -22,12 +22,16 @@ import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A launcher's own CA, which writes {@code ca.crt}, {@code crl} and the certificates that it issues to a directory. */
 final class CertificateFiles {
     private static final X500Name ISSUER = new X500Name("CN=launcher");
+
+    /** The JDK's parser rejects some of the certificates. */
+    private static final BouncyCastleProvider PARSER = new BouncyCastleProvider();
 
     private final Path directory;
     private final KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
@@ -45,10 +49,18 @@ final class CertificateFiles {
 
     /** Writes {@code name.crt} and {@code name.key}. */
     X509Certificate issue(String name, String algorithm, String commonName, String... hosts) throws Exception {
+        return issue(name, algorithm, new X500Name("CN=" + commonName), List.of(), hosts);
+    }
+
+    X509Certificate issue(String name, String algorithm, X500Name subject, List<Extension> extensions, String... hosts)
+            throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(algorithm.equals("RSA") ? 2048 : 256);
         KeyPair own = generator.generateKeyPair();
-        X509v3CertificateBuilder builder = builder(new X500Name("CN=" + commonName), own);
+        X509v3CertificateBuilder builder = builder(subject, own);
+        for (Extension extension : extensions) {
+            builder.addExtension(extension);
+        }
         if (hosts.length > 0) {
             GeneralName[] names = Stream.of(hosts)
                     .map(host -> new GeneralName(
@@ -88,7 +100,7 @@ final class CertificateFiles {
     }
 
     private X509Certificate sign(X509v3CertificateBuilder builder) throws Exception {
-        return new JcaX509CertificateConverter().getCertificate(builder.build(signer()));
+        return new JcaX509CertificateConverter().setProvider(PARSER).getCertificate(builder.build(signer()));
     }
 
     private ContentSigner signer() throws Exception {

@@ -6,11 +6,14 @@ import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.internal.memory.HeapLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeConfigurationTest {
     @TempDir
@@ -31,7 +34,7 @@ class NodeConfigurationTest {
         assertThat(settings.electionTimeout()).isEqualTo(Duration.ofMillis(500));
         assertThat(settings.pageOrigins()).containsExactly("*");
         assertThat(configuration.isLogStructured()).isTrue();
-        assertThat(configuration.text(Key.BACKUP_SCHEDULE)).isEqualTo("off");
+        assertThat(configuration.text(Key.BACKUP_SCHEDULE)).isEqualTo("cluster");
     }
 
     @Test
@@ -59,5 +62,26 @@ class NodeConfigurationTest {
         NodeSettings settings = NodeSettings.ofFrontEnd(load("--quota-backend-bytes=53248", Map.of()), folder);
 
         assertThat(settings.quotaBytes()).isEqualTo(96 << 10);
+    }
+
+    @Test
+    void warnsOfValuesBeyondItsLimitsAndStarts() {
+        NodeConfiguration translation =
+                new NodeConfiguration(EtcdFlags.of("--max-request-bytes=104857600 --log-level=INFO"
+                        + " --max-txn-ops=1000000 --auto-compaction-mode=revision --auto-compaction-retention=5m"));
+
+        NodeSettings settings = NodeSettings.ofFrontEnd(translation.load(new DataFolder(folder), Map.of()), folder);
+
+        assertThat(settings.requestBytesMax())
+                .isEqualTo(HeapLimits.ofThisProcess().requestBytes());
+        assertThat(settings.operationsMax()).isEqualTo(100_000);
+        assertThat(translation.warnings()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 28800s", "1h30m, 5400s", "2d, 172800s", "100ms, 1s", "10000h, 0", "0, 0s"})
+    void translatesThePeriodicRetention(String flag, String setting) {
+        assertThat(load("--auto-compaction-retention=" + flag, Map.of()).text(Key.COMPACTION_RETENTION))
+                .isEqualTo(setting);
     }
 }

@@ -16,6 +16,14 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import org.bouncycastle.asn1.misc.MiscObjectIdentifiers;
+import org.bouncycastle.asn1.misc.NetscapeCertType;
+import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +89,54 @@ class PeerTlsFlagsTest {
         assertAdmitted(ca.peerFlags("rsa") + "--tls-max-version=TLS1.2");
         assertRejected(other.peerFlags("client") + "--peer-trusted-ca-file=" + ca.file("ca.crt"));
         assertRejected(ca.peerFlags("client") + "--peer-trusted-ca-file=" + other.file("ca.crt"));
+    }
+
+    @Test
+    void ignoresTheKeyUsageAndTheNetscapeTypeButNotTheExtendedKeyUsage() throws Exception {
+        X500Name subject = new X500Name("CN=member");
+        Extension encipher = Extension.create(
+                Extension.keyUsage, true, new KeyUsage(KeyUsage.keyEncipherment | KeyUsage.dataEncipherment));
+        Extension netscape = Extension.create(
+                MiscObjectIdentifiers.netscapeCertType, false, new NetscapeCertType(NetscapeCertType.sslServer));
+        Extension serverOnly = Extension.create(
+                Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
+        ca.issue("odd", "RSA", subject, List.of(encipher, netscape), "127.0.0.1");
+        ca.issue("serving", "EC", subject, List.of(serverOnly), "127.0.0.1");
+        serve(ca.peerFlags("odd"));
+
+        assertAdmitted(ca.peerFlags("odd"));
+        assertAdmitted(ca.peerFlags("odd") + "--tls-max-version=TLS1.2");
+        assertRejected(ca.peerFlags("serving"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EC", "RSA"})
+    void verifiesACertificateWithAnEmptySubjectAndANonCriticalName(String algorithm) throws Exception {
+        X500Name empty = new X500Name(new RDN[0]);
+        CertificateFiles other = new CertificateFiles(folder.resolve("other"));
+        ca.issue("nameless", algorithm, empty, List.of(), "127.0.0.1");
+        other.issue("nameless", algorithm, empty, List.of(), "127.0.0.1");
+        serve(ca.peerFlags("nameless"));
+
+        assertAdmitted(ca.peerFlags("nameless"));
+        assertRejected(other.peerFlags("nameless") + "--peer-trusted-ca-file=" + ca.file("ca.crt"));
+    }
+
+    @Test
+    void ignoresPeerCertificatesBesideHttpUrls() throws Exception {
+        String flags = ca.peerFlags("server") + "--peer-client-cert-auth --listen-peer-urls=http://127.0.0.1:1";
+
+        assertThat(peerPort(flags).usesTls()).isFalse();
+    }
+
+    @Test
+    void reportsTheEarliestExpiryOfItsCertificates() throws Exception {
+        X509Certificate peer = ca.issue("server", "EC", "member", "127.0.0.1");
+        String flags = "--auto-tls --listen-metrics-urls=https://127.0.0.1:1 --listen-peer-urls=https://127.0.0.1:2";
+
+        assertThat(Listeners.of(EtcdFlags.of(flags + ca.peerFlags("server")), folder)
+                        .certificateExpiry())
+                .isEqualTo(peer.getNotAfter().toInstant());
     }
 
     @Test
@@ -174,7 +230,7 @@ class PeerTlsFlagsTest {
             delimiter = '|',
             value = {
                 "--peer-auto-tls --client-cert-auth | --client-cert-auth would have no effect",
-                "--peer-auto-tls --cert-file=a --key-file=b | --cert-file would have no effect",
+                "--peer-auto-tls --trusted-ca-file=a | --trusted-ca-file would have no effect",
                 "--peer-auto-tls --peer-client-cert-auth | set --peer-trusted-ca-file",
                 "--peer-auto-tls --peer-cert-allowed-cn=a | set --peer-trusted-ca-file",
                 "--peer-auto-tls --peer-trusted-ca-file=a | --peer-trusted-ca-file would have no effect",

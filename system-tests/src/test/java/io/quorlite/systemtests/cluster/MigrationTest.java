@@ -1,6 +1,7 @@
 package io.quorlite.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
@@ -46,11 +47,22 @@ class MigrationTest {
             RealEtcd.run("etcdctl", "--endpoints", url(old), "snapshot", "save", snapshot);
             assertThat(node.ok("import", "--from", snapshot, "--dry-run").out()).contains(KEYS + " keys, ");
             assertThat(node.ok("import", "--from", url(old)).out())
-                    .contains(KEYS + " keys identical", "restore moved.db --yes");
+                    .contains(KEYS + " keys identical", "running clients relist")
+                    .doesNotContain("Restart all clients");
             assertThat(contents(node.channel())).isEqualTo(stored);
 
-            raiseRevisionAboveEtcd(node, cluster);
+            // the second step of a migration
+            RealEtcd.run("etcdctl", "--endpoints", url(old), "put", "/registry/pods/1", "changed");
+            stored.put("/registry/pods/1", "changed 0");
+            assertThat(node.ok("import", "--from", url(old)).out()).contains("only the differences", " 1 key to ");
             assertThat(contents(node.channel())).isEqualTo(stored);
+            assertThatThrownBy(() -> KVGrpc.newBlockingStub(node.channel())
+                            .range(RangeRequest.newBuilder()
+                                    .setKey(EVERYTHING)
+                                    .setRevision(KEYS + 2)
+                                    .build()))
+                    .as("a read at the source's revision")
+                    .hasMessageContaining("compacted");
 
             assertThat(node.ok("export", "--to", url(next)).out()).contains(KEYS + " keys identical");
             assertThat(with(next, MigrationTest::contents)).isEqualTo(stored);
@@ -75,14 +87,6 @@ class MigrationTest {
                 from.pki("client.crt").toString(),
                 "--source-key",
                 from.pki("client.key").toString());
-    }
-
-    /** Raises the revision above etcd's through a backup and restore, as the output of {@code import} advises. */
-    private static void raiseRevisionAboveEtcd(AgentNode node, AgentCluster cluster) throws Exception {
-        String backup = cluster.folder().resolve("moved.db").toString();
-        node.ok("backup", "create", "-f", backup);
-        node.ok("restore", backup, "--yes");
-        assertThat(node.status().get("revision").getAsLong()).isGreaterThan(KEYS + 1);
     }
 
     /** Writes the test keys, one in a hundred with a lease, and returns the contents. */

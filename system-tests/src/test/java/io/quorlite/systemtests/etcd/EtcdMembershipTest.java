@@ -10,6 +10,7 @@ import io.quorlite.internal.support.FileTrees;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,7 @@ class EtcdMembershipTest {
             assertThat(second.etcdctl("member list")).contains(id + ", started, renamed, " + second.peerUrl);
 
             second.stop();
-            FileTrees.delete(second.directory);
+            Path old = Files.move(second.directory, folder.resolve("old"));
             second.start(initialCluster(first, second), "--initial-cluster-state=existing");
             assertThat(second.awaitExit()).isEqualTo(1);
             assertThat(second.output()).contains("member " + id + " has already been bootstrapped");
@@ -78,8 +79,11 @@ class EtcdMembershipTest {
             assertThatIOException()
                     .isThrownBy(() -> first.etcdctl("member add m4 --learner --peer-urls=http://127.0.0.1:2"))
                     .withMessageContaining("too many learner members");
-            second.start(initialCluster(first, second), "--initial-cluster-state=existing")
-                    .awaitReady();
+            // A runbook wipes only 'member', and a StatefulSet passes the state 'new' again.
+            FileTrees.delete(second.directory);
+            FileTrees.delete(Files.move(old, second.directory).resolve("member"));
+            second.start(initialCluster(first, second)).awaitReady();
+            assertThat(second.output()).contains("its data was moved to " + second.directory.resolve("old-"));
             assertThat(second.etcdctl("member list")).contains(second.clientUrl() + ", false");
             assertThat(second.etcdctl("get key --print-value-only")).isEqualTo("value\n");
         }
@@ -89,7 +93,7 @@ class EtcdMembershipTest {
     void refusesToShareAClusterWithEtcd() throws Exception {
         try (EtcdProcess etcd = new EtcdProcess(folder, "etcd");
                 EtcdProcess quorlite = new EtcdProcess(folder, "quorlite")) {
-            etcd.program = RealEtcd.binDirectory().orElseThrow().resolve("etcd").toAbsolutePath();
+            etcd.asRealEtcd(true);
             etcd.start("--initial-cluster=etcd=" + etcd.peerUrl).awaitReady();
             etcd.etcdctl("member add quorlite --learner --peer-urls=" + quorlite.peerUrl);
 

@@ -3,6 +3,7 @@ package io.quorlite.systemtests.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.testing.FreePorts;
@@ -43,8 +44,8 @@ final class EtcdProcess implements AutoCloseable {
         return "http://127.0.0.1:" + clientPort;
     }
 
-    /** Starts the process. A flag in {@code more} replaces the same flag of the usual command line. */
-    EtcdProcess start(String... more) throws IOException {
+    /** Returns the command line. A flag in {@code more} replaces the same flag of the usual ones. */
+    List<String> command(String... more) {
         List<String> command = new ArrayList<>(List.of(
                 program.toString(),
                 "--name=" + name,
@@ -54,9 +55,14 @@ final class EtcdProcess implements AutoCloseable {
                 "--listen-peer-urls=" + peerUrl,
                 "--initial-advertise-peer-urls=" + peerUrl));
         command.addAll(List.of(more));
+        return command;
+    }
+
+    /** Starts the process with its {@link #command}. */
+    EtcdProcess start(String... more) throws IOException {
         printLog();
         ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+                new ProcessBuilder(command(more)).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().putAll(environment);
         process = builder.start();
         return this;
@@ -68,6 +74,31 @@ final class EtcdProcess implements AutoCloseable {
                 LIMIT,
                 () -> output().contains(READY) || !started().isAlive());
         assertThat(output()).contains(READY);
+    }
+
+    /** Runs the real etcd from now on, or Quorlite's command again. */
+    EtcdProcess asRealEtcd(boolean real) {
+        program = real
+                ? RealEtcd.binDirectory().orElseThrow().resolve("etcd")
+                : Launcher.path().resolveSibling("etcd");
+        return this;
+    }
+
+    void awaitOutput(String text) throws InterruptedException {
+        Waiting.until(name + " to log '" + text + "'", LIMIT, () -> output().contains(text));
+    }
+
+    /** Runs a {@code node-agent} command in this member's directory. The arguments are separated by spaces. */
+    String agent(int exitCode, String arguments) throws IOException, InterruptedException {
+        return CommandResult.run(
+                        Launcher.path(), log.resolveSibling(""), (arguments + " --data-dir=" + directory).split(" "))
+                .expect(exitCode, arguments)
+                .all();
+    }
+
+    void kill() throws InterruptedException {
+        started().destroyForcibly();
+        awaitExit();
     }
 
     /** Sends SIGTERM and returns the exit code. */

@@ -64,14 +64,15 @@ public final class AdminRoutes {
             StatusSource status,
             RunningConfiguration configuration,
             EtcdServer etcd,
-            @Nullable Secured secured) {
-        return new AdminRoutes(node, status, configuration, etcd, secured).routes();
+            @Nullable Secured secured,
+            DefragRoute defragmentation) {
+        return new AdminRoutes(node, status, configuration, etcd, secured).routes(defragmentation);
     }
 
-    private Routes routes() {
+    private Routes routes(DefragRoute defragmentation) {
         LeaderRoute leader = new LeaderRoute(node, () -> node.store().status().replication());
-        VoterGuard guard = new VoterGuard(node.members());
-        MemberOperations members = new MemberOperations(node, guard, leader);
+        VoterGuard guard = new VoterGuard(node.store());
+        MemberOperations members = new MemberOperations(node, guard);
         Routes routes = new Routes()
                 .add("GET", "/v1/node", Access.READ, request -> status.local())
                 .add("GET", "/v1/status", Access.READ, request -> status.cluster())
@@ -91,16 +92,17 @@ public final class AdminRoutes {
                         "DELETE",
                         "/v1/members/{id}",
                         Access.OPERATE,
-                        members.toleratingLostResponse(leader.onLeader(members::remove)))
-                .add("POST", "/v1/members/{id}/role", Access.OPERATE, leader.onLeader(members::role))
-                .add("POST", "/v1/members/{id}/drain", Access.OPERATE, leader.onLeader(members::drain))
-                .add("POST", "/v1/members/{id}/undrain", Access.OPERATE, leader.onLeader(members::undrain))
-                .add("GET", "/v1/members/{id}/stop", Access.READ, leader.onLeader(members::checkStop))
-                .add("POST", "/v1/members/{id}/weight", Access.OPERATE, leader.onLeader(members::weight))
-                .add("POST", "/v1/leader", Access.OPERATE, leader.onLeader(members::moveLeader))
+                        members.toleratingLostResponse(leader.onAnyMember(members::remove)))
+                .add("POST", "/v1/members/{id}/role", Access.OPERATE, leader.onAnyMember(members::role))
+                .add("POST", "/v1/members/{id}/drain", Access.OPERATE, leader.onAnyMember(members::drain))
+                .add("POST", "/v1/members/{id}/undrain", Access.OPERATE, leader.onAnyMember(members::undrain))
+                .add("GET", "/v1/members/{id}/stop", Access.READ, leader.onAnyMember(members::checkStop))
+                .add("POST", "/v1/members/{id}/weight", Access.OPERATE, leader.onAnyMember(members::weight))
+                .add("POST", "/v1/leader", Access.OPERATE, leader.onAnyMember(members::moveLeader))
                 .add("POST", "/v1/compact", Access.OPERATE, request -> compact())
+                .add("POST", RevisionRoute.PATH, Access.OPERATE, new RevisionRoute(node.store())::handle)
                 .add("POST", EventsCleanup.PATH, Access.OPERATE, new EventsCleanup(node.store())::handle)
-                .add("POST", DefragRoute.PATH, Access.OPERATE, new DefragRoute(node)::handle)
+                .add("POST", DefragRoute.PATH, Access.OPERATE, defragmentation::handle)
                 .add("POST", UpgradeRoute.PATH, Access.OPERATE, request -> new UpgradeRoute(node).finalizeUpgrade())
                 .add("POST", "/v1/stop", Access.OPERATE, request -> stop())
                 .add(

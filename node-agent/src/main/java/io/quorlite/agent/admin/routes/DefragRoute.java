@@ -14,6 +14,7 @@ import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.datastore.DefragmentResult;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Defragments a member's database to reclaim unused disk space. A request for another member is forwarded to that
- * member's admin API. Reads and writes continue meanwhile. Blocking and thread-safe.
+ * member's admin API, or to its peer port if the nodes have no admin port. Reads and writes continue meanwhile. Blocking and thread-safe.
  */
 public final class DefragRoute {
     public static final String PATH = "/v1/defrag";
@@ -38,9 +39,22 @@ public final class DefragRoute {
     private static final Duration GRACE = Duration.ofSeconds(20);
 
     private final LocalNode node;
+    private final @Nullable Peers peers;
 
-    DefragRoute(LocalNode node) {
+    /** @param peers replaces the requests to other members' admin APIs, or null to use those */
+    public DefragRoute(LocalNode node, @Nullable Peers peers) {
         this.node = node;
+        this.peers = peers;
+    }
+
+    /** Defragments another member through its peer port, for at most {@code seconds}. Blocks. */
+    public interface Peers {
+        DefragResult defragment(Member member, long seconds, Duration timeout) throws IOException;
+    }
+
+    /** Defragments this member for at most {@code seconds}. Blocks. */
+    public interface Local {
+        DefragResult defragment(long seconds) throws InterruptedException;
     }
 
     /**
@@ -63,18 +77,22 @@ public final class DefragRoute {
     Object handle(AdminRequest request) throws InterruptedException {
         DefragRequest defragRequest = parseRequest(request);
         long seconds = defragRequest.timeoutSeconds() == null ? 60 : defragRequest.timeoutSeconds();
-        if (seconds < 1 || seconds > SECONDS_MAX) {
-            throw malformed("timeoutSeconds must be between 1 and " + SECONDS_MAX + ", not " + seconds + ".");
-        }
         ReplicationStatus status = node.store().status().replication();
         if (defragRequest.member() != null) {
             Member member = MemberOperations.named(node.store().members(), defragRequest.member())
                     .orElseThrow(() -> malformed("There is no member '" + defragRequest.member() + "'."));
             if (member.id() != status.memberId()) {
-                return forward(request, status.memberId(), member, Duration.ofSeconds(seconds));
+                return forward(request, status.memberId(), member, timeout(seconds));
             }
         }
-        return defragmentLocally(Duration.ofSeconds(seconds));
+        return defragmentLocally(seconds);
+    }
+
+    private static Duration timeout(long seconds) {
+        if (seconds < 1 || seconds > SECONDS_MAX) {
+            throw malformed("timeoutSeconds must be between 1 and " + SECONDS_MAX + ", not " + seconds + ".");
+        }
+        return Duration.ofSeconds(seconds);
     }
 
     private static DefragRequest parseRequest(AdminRequest request) {
@@ -93,7 +111,19 @@ public final class DefragRoute {
         return new AgentException(ExitCode.USAGE, "MALFORMED", text, "");
     }
 
-    private AdminReply forward(AdminRequest request, long self, Member member, Duration timeout) {
+    private Object forward(AdminRequest request, long self, Member member, Duration timeout) {
+        if (peers != null) {
+            try {
+                return peers.defragment(member, timeout.toSeconds(), timeout.plus(GRACE));
+            } catch (IOException e) {
+                throw new AgentException(
+                        ExitCode.UNREACHABLE,
+                        "MEMBER_UNKNOWN",
+                        "Cannot defragment " + member.name() + " at " + member.peerAddress() + ": "
+                                + ErrorTranslator.describe(e),
+                        "Run the command on that node's host: " + Suggestion.on(member.name(), "defrag"));
+            }
+        }
         AdminClient other = node.client(member.id())
                 .orElseThrow(() -> new AgentException(
                         ExitCode.UNREACHABLE,
@@ -110,7 +140,8 @@ public final class DefragRoute {
         return AdminReply.json(reply.status(), reply.body());
     }
 
-    private DefragResult defragmentLocally(Duration timeout) throws InterruptedException {
+    public DefragResult defragmentLocally(long seconds) throws InterruptedException {
+        Duration timeout = timeout(seconds);
         try {
             DefragmentResult result = node.store()
                     .defragment(timeout)

@@ -10,15 +10,19 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.datastore.MemberOrders;
+import io.quorlite.members.ClusterVersion;
+import io.quorlite.members.Release;
 import io.quorlite.replication.ReplicationStatus;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Runs leader-only admin operations: locally if this node is the leader, otherwise by forwarding to the leader's admin
+ * Runs the admin operations on certificates and joining nodes, which need the leader: locally if this node is the leader, otherwise by forwarding to the leader's admin
  * API. Thread-safe.
  */
 final class LeaderRoute {
@@ -26,6 +30,9 @@ final class LeaderRoute {
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(90);
     private static final long POLL_MILLIS = 50;
+
+    /** The first release whose leader executes all requests of {@link MemberOrders}. */
+    private static final Release ORDERS = new Release(0, 4);
 
     private final LocalNode node;
     private final Supplier<ReplicationStatus> raftStatus;
@@ -36,12 +43,34 @@ final class LeaderRoute {
     }
 
     Routes.Handler onLeader(Routes.Handler handler) {
+        return route(handler, ReplicationStatus::isLeader);
+    }
+
+    /**
+     * Runs a handler that reaches the leader through {@link MemberOrders}, after this node has caught up. A leader of
+     * release 0.3 lacks some of those requests, so its own admin API gets the request during an upgrade.
+     */
+    Routes.Handler onAnyMember(Routes.Handler handler) {
+        ClusterVersion version = node.store().version();
+        return route(
+                request -> {
+                    if (!raftStatus.get().isLeader()) {
+                        var unused = DatastoreWaits.awaitResult(node.records().sync(), "contacting the leader");
+                    }
+                    return handler.handle(request);
+                },
+                status -> status.isLeader()
+                        || version.isAtLeast(ORDERS.major(), ORDERS.minor())
+                        || version.of(status.leaderId()).orElse(Release.FIRST).compareTo(ORDERS) >= 0);
+    }
+
+    private Routes.Handler route(Routes.Handler handler, Predicate<ReplicationStatus> runsHere) {
         return request -> {
             long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
             while (true) {
                 try {
                     ReplicationStatus status = awaitLeader();
-                    return status.isLeader() ? handler.handle(request) : forward(request, status);
+                    return runsHere.test(status) ? handler.handle(request) : forward(request, status);
                 } catch (AgentException e) {
                     // Without a leader nothing was done, so a retry is safe. Only the node that first received the
                     // request retries.

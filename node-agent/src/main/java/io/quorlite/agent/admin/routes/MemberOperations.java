@@ -14,20 +14,24 @@ import io.quorlite.agent.join.PendingJoins;
 import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.MemberOrders;
+import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.replication.Member;
 import io.quorlite.roles.QuorumGuard;
 import io.quorlite.roles.Role;
-import io.quorlite.roles.RoleMember;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin operations on members, which run on the leader. An operation that would endanger the quorum is refused, and
+ * The admin operations on members, which reach the leader through {@link MemberOrders}. An operation that would endanger the quorum is refused, and
  * the error names a safe alternative. The methods block.
  */
 final class MemberOperations {
@@ -42,15 +46,15 @@ final class MemberOperations {
     private final AttributeRecords attributes;
     private final PendingJoins joiningNodes;
     private final VoterGuard guard;
-    private final LeaderRoute leader;
+    private final MemberOrders orders;
 
-    MemberOperations(LocalNode node, VoterGuard guard, LeaderRoute leader) {
+    MemberOperations(LocalNode node, VoterGuard guard) {
         this.guard = guard;
         this.node = node;
         this.store = node.store();
         this.attributes = new AttributeRecords(node.records());
         this.joiningNodes = new PendingJoins(node.records());
-        this.leader = leader;
+        this.orders = store.memberOrders();
     }
 
     /**
@@ -99,21 +103,28 @@ final class MemberOperations {
             return result(former.get(), "removed"); // a retry, for example after a lost response
         }
         Member target = member(request.parameter("id"));
+        long ownId = store.recentReplication().memberId();
         guard.require(QuorumGuard.Action.REMOVE, target, request.flag("force"));
-        if (target.id() == ownId()) {
-            return leader.transferAndForward(request);
-        }
         joiningNodes.cancel(target.id());
-        try {
-            DatastoreWaits.awaitResult(node.members().remove(target.id()), "removing " + target.name());
-        } catch (AgentException e) {
-            if (e.code().equals(DatastoreException.Kind.MEMBERSHIP.name()) && !request.flag("force")) {
-                // check the quorum again: if a voter has failed meanwhile, this check throws a clearer error
-                guard.require(QuorumGuard.Action.REMOVE, target, false);
-            }
-            throw e;
-        }
+        require(orders.remove(target.id(), request.flag("force")), QuorumGuard.Action.REMOVE, target);
+        DatastoreWaits.waitUntil(
+                () -> target.id() == ownId || find(NodeRecord.hex(target.id())).isEmpty(), LOST_RESPONSE_WAIT);
         return result(target, "removed");
+    }
+
+    /** Waits for a removal or demotion. */
+    private void require(CompletableFuture<MemberOutcome> change, QuorumGuard.Action action, Member target)
+            throws InterruptedException {
+        String what = (action == QuorumGuard.Action.REMOVE ? "removing " : "demoting ") + target.name();
+        MemberOutcome outcome = DatastoreWaits.awaitResult(change, what);
+        if (outcome != MemberOutcome.DONE && outcome != MemberOutcome.NO_SUCH_MEMBER) {
+            guard.require(action, target, false); // if a voter has failed meanwhile, this check throws a clearer error
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    DatastoreException.Kind.MEMBERSHIP.name(),
+                    "Refused: " + what + " would leave too few reachable voters.",
+                    "See: node-agent status");
+        }
     }
 
     /** Finds, by name or ID, a node whose join request was accepted but that is not a member of the Raft group yet. */
@@ -146,8 +157,30 @@ final class MemberOperations {
         if (requestedRole == null) {
             return result(target, "auto");
         }
-        boolean reached = DatastoreWaits.waitUntil(() -> roleOf(target.id()) == requestedRole || !leads());
+        if (isManual() && requestedRole == Role.VOTER) {
+            promote(target);
+        } else if (isManual()) {
+            attributes.change(target.id(), known -> known.labelled(requestedRole));
+            require(orders.demote(target.id(), request.flag("force")), QuorumGuard.Action.DEMOTE, target);
+        }
+        boolean reached = DatastoreWaits.waitUntil(() -> roleOf(target.id()) == requestedRole);
         return result(target, reached ? word.toLowerCase(Locale.ROOT) : "pending");
+    }
+
+    /** Returns whether the leader assigns no roles, as with the etcd command, so that a request must change them itself. */
+    private boolean isManual() {
+        return store.roleTargets().isEmpty();
+    }
+
+    private void promote(Member target) throws InterruptedException {
+        if (DatastoreWaits.awaitResult(orders.promote(target.id()), "promoting " + target.name())
+                == MemberOutcome.NOT_IN_SYNC) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    DatastoreException.Kind.MEMBERSHIP.name(),
+                    "Refused: " + target.name() + " is unreachable or lags behind, so it cannot become a voter.",
+                    "Run the command again after it has caught up. See: node-agent status");
+        }
     }
 
     private static Role parse(String word) {
@@ -163,20 +196,29 @@ final class MemberOperations {
     Object drain(AdminRequest request) throws Exception {
         Member target = member(request.parameter("id"));
         guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
-        draining(target, true);
-        boolean done =
-                DatastoreWaits.waitUntil(() -> roleOf(target.id()) != Role.VOTER && !isLeader(target.id()) || !leads());
+        // Without automatic roles, the requested role tells undrain whether the member was a voter.
+        attributes.change(
+                target.id(),
+                known -> (isManual() && !known.draining()
+                                ? known.wishing(target.learner() ? known.label() : Role.VOTER)
+                                : known)
+                        .draining(true));
+        if (isManual()) {
+            require(orders.demote(target.id(), request.flag("force")), QuorumGuard.Action.DEMOTE, target);
+        }
+        boolean done = DatastoreWaits.waitUntil(() -> roleOf(target.id()) != Role.VOTER);
         return result(target, done ? "drained" : "draining");
     }
 
     Object undrain(AdminRequest request) throws Exception {
         Member target = member(request.parameter("id"));
-        draining(target, false);
+        MemberAttributes before = attributes.of(target.id());
+        if (isManual() && before.draining() && before.wish() == Role.VOTER) {
+            promote(target);
+            DatastoreWaits.await(target.name() + " to be a voter", () -> roleOf(target.id()) == Role.VOTER);
+        }
+        attributes.change(target.id(), known -> known.draining(false));
         return result(target, "undrained");
-    }
-
-    private void draining(Member target, boolean draining) throws Exception {
-        attributes.change(target.id(), known -> known.draining(draining));
     }
 
     Object weight(AdminRequest request) throws Exception {
@@ -214,7 +256,8 @@ final class MemberOperations {
                     "Refused: " + target.name() + " is not a voter and cannot become the leader.",
                     "Promote it first: node-agent promote " + target.name());
         }
-        if (target != null && target.id() == ownId()) {
+        long from = leaderId();
+        if (target != null && target.id() == from) {
             return moved(target.name(), target.name());
         }
         if (store.members().stream().filter(member -> !member.learner()).count() < 2) {
@@ -224,9 +267,14 @@ final class MemberOperations {
                     "Refused: the cluster has no other voter to transfer leadership to.",
                     "");
         }
-        long leaderId =
-                leader.transferLeadership(target == null ? 0 : target.id()).leaderId();
-        return moved(node.name(), name(leaderId));
+        DatastoreWaits.awaitResult(
+                orders.transferLeadership(target == null ? 0 : target.id()), "transferring leadership");
+        AtomicLong leader = new AtomicLong(); // a later read may again name no leader
+        DatastoreWaits.await("another node to become the leader", () -> {
+            leader.set(leaderId());
+            return leader.get() != 0 && leader.get() != from;
+        });
+        return moved(name(from), name(leader.get()));
     }
 
     private static Map<String, Object> moved(String from, String to) {
@@ -277,23 +325,13 @@ final class MemberOperations {
                 .orElseGet(() -> NodeRecord.hex(id));
     }
 
-    private long ownId() {
-        return store.status().replication().memberId();
-    }
-
-    private boolean leads() {
-        return store.status().replication().isLeader();
-    }
-
-    private boolean isLeader(long id) {
-        return store.status().replication().leaderId() == id;
+    private long leaderId() {
+        return store.status().replication().leaderId();
     }
 
     private @Nullable Role roleOf(long id) {
-        return store.roles().stream()
-                .filter(member -> member.id() == id)
-                .map(RoleMember::role)
-                .findFirst()
+        return find(NodeRecord.hex(id))
+                .map(member -> member.learner() ? attributes.of(id).label() : Role.VOTER)
                 .orElse(null);
     }
 

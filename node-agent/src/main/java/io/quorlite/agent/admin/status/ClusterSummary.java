@@ -148,7 +148,13 @@ final class ClusterSummary {
                         BackupWarnings.withWarnings(
                                 DiskSpaceWarnings.withWarnings(
                                         HeapWarnings.withWarnings(
-                                                warnings(quorum, members, caValidity.end(), now), statuses),
+                                                warnings(
+                                                        quorum,
+                                                        members,
+                                                        local.addresses().admin() != null,
+                                                        caValidity.end(),
+                                                        now),
+                                                statuses),
                                         responses.values()),
                                 backup),
                         leader == null ? local : leader,
@@ -421,7 +427,9 @@ final class ClusterSummary {
                 .toList();
     }
 
-    private static List<Warning> warnings(Quorum quorum, List<MemberStatus> members, Instant caExpiry, Instant now) {
+    /** @param renews whether the nodes renew their own certificates, which those without an admin port do not */
+    private static List<Warning> warnings(
+            Quorum quorum, List<MemberStatus> members, boolean renews, Instant caExpiry, Instant now) {
         List<Warning> warnings = new ArrayList<>();
         if (quorum.voters() == 2) {
             warnings.add(new Warning(
@@ -437,7 +445,14 @@ final class ClusterSummary {
         }
         for (MemberStatus member : members) {
             Duration left = left(member.certNotAfter(), now);
-            if (left != null && left.isNegative()) {
+            if (!renews && left != null && left.compareTo(CERTIFICATE_WARNING) < 0) {
+                warnings.add(new Warning(
+                        "W-CERTIFICATE",
+                        "a certificate of " + member.name()
+                                + (left.isNegative() ? " has expired" : " expires in " + DurationText.format(left))
+                                + ". Replace the files that its launcher supplies, for example with 'kubeadm certs"
+                                + " renew'; no restart is needed."));
+            } else if (left != null && left.isNegative()) {
                 warnings.add(new Warning(
                         "W-CERTIFICATE",
                         "the certificate of " + member.name()

@@ -45,8 +45,14 @@ import picocli.CommandLine.Option;
 /** {@code recover}: disaster recovery after the quorum has been lost permanently, or all addresses have changed. */
 @Command(
         name = "recover",
-        description = "Recovers a cluster whose quorum is lost permanently, or whose addresses have all changed.",
-        subcommands = {RecoverCommand.Inspect.class, RecoverCommand.ForceSingle.class, SetAddressesCommand.class})
+        description =
+                "Recovers a cluster whose quorum is lost permanently, or whose addresses have all changed, or returns it to etcd.",
+        subcommands = {
+            RecoverCommand.Inspect.class,
+            RecoverCommand.ForceSingle.class,
+            SetAddressesCommand.class,
+            ToEtcdCommand.class
+        })
 public final class RecoverCommand extends GroupCommand {
     private static final Duration CALL = Duration.ofSeconds(3);
 

@@ -175,6 +175,12 @@ final class CopySteps {
         }
     }
 
+    /** Reports that the target's revision was raised after the copy, and its history compacted. */
+    void revisionRaised(long revision) {
+        targetRevision = revision;
+        lines.done("revision", revision + ", above the source's, so running clients relist");
+    }
+
     /** Prints which kinds of data the import or export does not copy, such as history and users. */
     void noteOmitted(String omitted) {
         lines.done("not copied", omitted);

@@ -1,8 +1,14 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.RevisionRoute;
+import io.quorlite.agent.admin.routes.RevisionRoute.Raised;
+import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.http.Json;
 import io.quorlite.agent.migration.ClientCredentials;
 import io.quorlite.agent.migration.Contents;
 import io.quorlite.agent.migration.CopyTarget;
@@ -13,8 +19,11 @@ import io.quorlite.agent.migration.Sources;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,16 +35,19 @@ import picocli.CommandLine.Option;
             "Copies all keys of another store into this cluster, which must be empty, and verifies"
                     + " the copy. The source can be a running etcd, k8s-dqlite or kine, an etcd snapshot file,"
                     + " or kine's SQLite file (server/db/state.db in k3s). The source is not changed. Lease"
-                    + " TTLs restart.",
+                    + " TTLs restart. The revision ends above the source's, so that running clients relist.",
             "An interrupted import resumes when it is run again. You can import while the API servers"
                     + " still write to the source, then stop them and import again to copy the remaining" + " changes."
         })
 public final class ImportCommand extends AgentCommand {
+    private static final Duration CALL = Duration.ofSeconds(60);
+
     @Option(
             names = "--from",
             required = true,
             paramLabel = "SOURCE",
-            description = "The source: https://host:2379, http://host:2379, unix:///path/kine.sock:12379, or a file.")
+            description =
+                    "The source: a file, or a comma-separated list of endpoints such as https://host:2379 or unix:///path/kine.sock. The schemes are http, https, unix and unixs.")
     @SuppressWarnings("NullAway.Init") // injected by picocli
     String from;
 
@@ -90,7 +102,12 @@ public final class ImportCommand extends AgentCommand {
                 steps.printDryRun("Import");
                 return ExitCode.OK;
             }
+            // Raised first, the copied keys get revisions that no client has seen. A resumed copy needs its history.
+            if (!target.hasUnfinishedCopy()) {
+                var unused = raiseRevisionAbove(contents.revision());
+            }
             KeyComparison comparison = steps.copyAndCompare(contents);
+            raiseRevisionAbove(comparison.revision()).ifPresent(steps::revisionRaised);
             steps.report("Import", contents, comparison);
             printRevisionAdvice(steps, comparison);
             steps.say("Point kube-apiserver at:  --etcd-servers=" + here);
@@ -109,6 +126,21 @@ public final class ImportCommand extends AgentCommand {
                     "Restart every node with NODE_AGENT_HEAP=" + HeapLimits.heapFor(contents.indexBytes())
                             + " or more.");
         }
+    }
+
+    /**
+     * Raises the cluster's revision far above the source's, which clients may have left behind if the source is a file,
+     * and compacts. Returns the new revision, or empty if the cluster has not finalized an upgrade to 0.4.
+     */
+    private OptionalLong raiseRevisionAbove(long sourceRevision) {
+        AdminClient node = AdminClients.open(this);
+        String version = node.get("/v1/status", ClusterStatus.class, CALL).clusterVersion();
+        if (version == null || Release.of(version).orElse(Release.FIRST).compareTo(new Release(0, 4)) < 0) {
+            return OptionalLong.empty();
+        }
+        Raised wanted = new Raised(sourceRevision + BackupFiles.REVISIONS_SKIPPED);
+        return OptionalLong.of(Json.read(node.call("POST", RevisionRoute.PATH, wanted, CALL), Raised.class)
+                .revision());
     }
 
     private void printRevisionAdvice(CopySteps steps, KeyComparison comparison) {

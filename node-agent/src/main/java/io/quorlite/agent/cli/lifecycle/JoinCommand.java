@@ -4,6 +4,7 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.DurationText;
+import io.quorlite.agent.config.InPlaceMove;
 import io.quorlite.agent.config.TextFile;
 import io.quorlite.agent.config.Version;
 import io.quorlite.agent.error.AgentException;

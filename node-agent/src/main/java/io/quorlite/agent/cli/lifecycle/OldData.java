@@ -3,6 +3,7 @@ package io.quorlite.agent.cli.lifecycle;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.InPlaceMove;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.node.BackgroundProcess;
@@ -14,9 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -171,7 +169,8 @@ public final class OldData {
         if (InPlaceMove.isNeeded(folder.root())) {
             return moveInPlace(folder, null);
         }
-        Path aside = unused(folder.root().resolveSibling(folder.root().getFileName() + ".old-"));
+        Path aside =
+                InPlaceMove.unused(folder.root().resolveSibling(folder.root().getFileName() + ".old-"));
         try (DirectoryLock directoryLock = lock(folder)) {
             return Files.move(folder.root(), aside, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
@@ -184,21 +183,11 @@ public final class OldData {
     }
 
     private static Path moveInPlace(DataFolder folder, @Nullable Path staging) throws IOException {
-        Path aside = unused(folder.root().resolve("old-"));
+        Path aside = InPlaceMove.unused(folder.root().resolve("old-"));
         try (DirectoryLock directoryLock = lock(folder)) {
             InPlaceMove.run(folder.root(), aside, staging);
         }
         return aside;
-    }
-
-    /** Returns a path that does not exist yet: {@code prefix} followed by a timestamp and, if needed, a counter. */
-    private static Path unused(Path prefix) {
-        String name = prefix + LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
-        Path path = Path.of(name);
-        for (int number = 2; Files.exists(path); number++) {
-            path = Path.of(name + "-" + number);
-        }
-        return path;
     }
 
     private static DirectoryLock lock(DataFolder folder) {

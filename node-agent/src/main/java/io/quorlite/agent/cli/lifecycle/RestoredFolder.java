@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.InPlaceMove;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.internal.storage.files.DurableFile;

@@ -3,14 +3,17 @@ package io.quorlite.agent.etcd.flags;
 import io.quorlite.agent.config.ConfigFiles;
 import io.quorlite.agent.config.Spelling;
 import io.quorlite.agent.error.AgentException;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates etcd's configuration file, which is YAML or JSON, to flags. */
@@ -32,6 +35,8 @@ final class EtcdConfigFile {
             "peer-allowed-cn", EtcdFlag.PEER_CERT_ALLOWED_CN,
             "peer-allowed-hostname", EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME);
 
+    private static final int MERGE_DEPTH_MAX = 8;
+
     private final Path file;
     private final List<String> warnings;
     private final Map<String, String> values = new HashMap<>();
@@ -49,8 +54,32 @@ final class EtcdConfigFile {
      */
     static Map<String, String> read(Path file, List<String> warnings) {
         EtcdConfigFile reader = new EtcdConfigFile(file, warnings);
-        ConfigFiles.mapping(file).forEach((name, value) -> reader.entry(lowerCase(name), value));
+        Map<?, ?> document = ConfigFiles.firstMapping(
+                file, () -> warnings.add(file + ": ignoring everything after the first YAML document, as etcd does"));
+        reader.merged(document, 0).forEach(reader::entry);
+        // Only on the command line does --listen-client-urls need --advertise-client-urls.
+        reader.values.putIfAbsent(EtcdFlag.ADVERTISE_CLIENT_URLS.key(), EtcdFlag.ADVERTISE_CLIENT_URLS.defaultValue());
         return reader.values;
+    }
+
+    /** Returns the entries by lower-case name, with those of the merge key {@code <<} that the mapping does not override. */
+    private Map<String, @Nullable Object> merged(Map<?, ?> mapping, int depth) {
+        Map<String, @Nullable Object> entries = new LinkedHashMap<>();
+        mapping.forEach((name, value) -> entries.put(lowerCase(name), value));
+        Object merge = entries.remove("<<");
+        for (Object source :
+                merge instanceof List<?> list ? list : Stream.ofNullable(merge).toList()) {
+            if (!(source instanceof Map<?, ?> inherited) || depth == MERGE_DEPTH_MAX) {
+                throw FlagParser.usage(
+                        file + ": '<<' must refer to a mapping or a list of mappings, and not to itself");
+            }
+            merged(inherited, depth + 1).forEach((name, value) -> {
+                if (!entries.containsKey(name)) {
+                    entries.put(name, value);
+                }
+            });
+        }
+        return entries;
     }
 
     private void entry(String name, @Nullable Object value) {
@@ -66,7 +95,7 @@ final class EtcdConfigFile {
             String key = FlagParser.key(name);
             if (key != null) {
                 put(key, value);
-            } else if (resemblesSecuritySetting(name)) {
+            } else if (resemblesSecuritySetting(name) && !isUnset(value)) {
                 throw unknownSecurityKey(name);
             } else {
                 warnings.add(file + ": ignoring the key '" + name + "', which Quorlite does not know");
@@ -81,16 +110,27 @@ final class EtcdConfigFile {
         if (!(content instanceof Map<?, ?> entries)) {
             throw FlagParser.usage(file + ": " + section + " must be a mapping with keys such as cert-file");
         }
-        entries.forEach((name, value) -> {
-            String prefixed = (section.equals(PEER_SECTION) ? "peer-" : "") + lowerCase(name);
+        merged(entries, 0).forEach((name, value) -> {
+            boolean redundant = section.equals(PEER_SECTION) && name.startsWith("peer-");
+            String prefixed = (section.equals(PEER_SECTION) && !redundant ? "peer-" : "") + name;
             EtcdFlag renamed = RENAMED.get(prefixed);
             String key = renamed == null ? FlagParser.key(prefixed) : renamed.key();
-            if (key != null) {
+            if (redundant && !prefixed.equals(EtcdFlag.PEER_CLIENT_CERT_AUTH.key()) && !isUnset(value)) {
+                throw unknownSecurityKey(section + "." + name);
+            } else if (redundant) {
+                warnings.add(file + ": ignoring " + section + "." + name
+                        + ", as etcd does; peers need a certificate if trusted-ca-file is set");
+            } else if (key != null) {
                 put(key, value);
-            } else if (!prefixed.equals("skip-client-san-verification")) { // etcd checks only peers' addresses
+            } else if (!isUnset(value)
+                    && !prefixed.equals("skip-client-san-verification")) { // etcd checks only peers' addresses
                 throw unknownSecurityKey(section + "." + name);
             }
         });
+    }
+
+    private static boolean isUnset(@Nullable Object value) {
+        return value == null || value.equals("");
     }
 
     private static boolean resemblesSecuritySetting(String name) {
@@ -110,7 +150,9 @@ final class EtcdConfigFile {
         }
         String text = value instanceof List<?> items
                 ? items.stream().map(String::valueOf).collect(Collectors.joining(","))
-                : value instanceof Number && DURATIONS.contains(key) ? value + "ns" : value.toString();
+                : value instanceof Number number
+                        ? plain(number) + (DURATIONS.contains(key) ? "ns" : "")
+                        : value.toString();
         if (text.isEmpty()) {
             return;
         }
@@ -121,6 +163,13 @@ final class EtcdConfigFile {
             default -> text;
         };
         values.put(key, FlagParser.isBoolean(key) ? FlagParser.normalized(key, word, file + ": " + key) : text);
+    }
+
+    /** Formats a number without an exponent. Helm and other Go programs write large integers as 8.589934592e+09. */
+    private static String plain(Number number) {
+        return number instanceof Double real && Double.isFinite(real)
+                ? BigDecimal.valueOf(real).stripTrailingZeros().toPlainString()
+                : number.toString();
     }
 
     private static String lowerCase(@Nullable Object key) {

@@ -20,12 +20,15 @@ public enum EtcdFlag {
     INITIAL_CLUSTER_TOKEN("etcd-cluster", "Distinguishes clusters that are founded with the same members."),
     FORCE_NEW_CLUSTER("false", "Removes all other members. Writes that did not reach this member are lost."),
     MAX_LEARNERS("1", "The maximum number of learners."),
-    ELECTION_TIMEOUT("1000", "The election timeout in milliseconds, 100 to 50000."),
+    QUORLITE_REPLICAS(
+            "",
+            "A StatefulSet's number of replicas, or a file with it. Members then join, heal and leave automatically."),
+    ELECTION_TIMEOUT("1000", "The election timeout in milliseconds, up to 50000; at least 100 are used."),
     SNAPSHOT_COUNT("10000", "The number of entries between compactions of the Raft log; at least 10 are used."),
     SNAPSHOT_CATCHUP_ENTRIES("5000", "The number of entries that a Raft log compaction keeps for lagging members."),
     QUOTA_BACKEND_BYTES("0", "The storage quota in bytes. 0 means 2 GiB, and a negative value means no quota."),
-    MAX_REQUEST_BYTES("1572864", "The maximum size of a write request, 64 KiB to 10 MiB."),
-    MAX_TXN_OPS("128", "The maximum number of operations in a transaction."),
+    MAX_REQUEST_BYTES("1572864", "The maximum size of a write request; 64 KiB to 32 MiB are used, if the heap allows."),
+    MAX_TXN_OPS("128", "The maximum number of operations in a transaction; at most 100000 are used."),
     MAX_CONCURRENT_STREAMS("4294967295", "The maximum number of open streams on a connection; at most 10000 are used."),
     AUTO_COMPACTION_MODE("periodic", "The unit of the retention: periodic for time, or revision."),
     AUTO_COMPACTION_RETENTION("0", "The history to keep, such as 1h or a number of revisions. 0 keeps all."),
@@ -67,6 +70,7 @@ public enum EtcdFlag {
     LOG_OUTPUTS("default", "The log's destinations: stderr, stdout or files. default means stderr."),
     ENABLE_LOG_ROTATION("false", "Rotates the files in --log-outputs."),
     LOG_ROTATION_CONFIG_JSON("{\"maxsize\": 100}", "The rotation's maxsize in MB, maxbackups and compress."),
+    QUORLITE_CHECK("false", "Checks beside a running etcd whether a takeover would work, and exits."),
     VERSION("false", "Prints the version and exits.");
 
     private final String defaultValue;

@@ -14,6 +14,9 @@ public final class EtcdHelp {
               etcd --config-file FILE
                 Runs a Quorlite node with etcd's configuration file.
 
+              etcd --quorlite-check [flags]
+                Checks beside a running etcd whether Quorlite could take over its data.
+
               etcd --version
               etcd -h | --help
             """;
@@ -37,7 +40,7 @@ public final class EtcdHelp {
         for (UnsupportedFlag flag : UnsupportedFlag.ALL) {
             if (!flag.reason().equals(reason)) {
                 reason = flag.reason();
-                text.append(flag.handling() == UnsupportedFlag.Handling.IGNORED ? "\nIgnored: " : "\nRefused: ");
+                text.append(flag.handling().name().startsWith("IGNORED") ? "\nIgnored: " : "\nRefused: ");
                 text.append(reason).append(".\n");
             }
             text.append("  ").append(flag).append('\n');

@@ -43,7 +43,7 @@ public final class FlagParser {
     /**
      * Parses a command line.
      *
-     * @throws AgentException if a flag is unknown or lacks its value
+     * @throws AgentException if a flag is unknown, lacks its value, or has a value of the wrong type
      */
     public static Request parse(List<String> arguments) {
         Map<String, String> values = new HashMap<>();
@@ -69,6 +69,7 @@ public final class FlagParser {
             String value = parts.length == 2 ? parts[1] : isBoolean(key) ? "true" : arguments.get(i);
             values.put(key, normalized(key, value, "-" + parts[0]));
         }
+        new FlagValues(values, List.of()).requireSyntax();
         return "true".equals(values.get(EtcdFlag.VERSION.key())) ? new Request.Version() : new Request.Run(values);
     }
 
@@ -100,9 +101,11 @@ public final class FlagParser {
         });
         String file = values.remove(EtcdFlag.CONFIG_FILE.key());
         if (file == null || file.isEmpty()) {
-            return new FlagValues(values, warnings);
+            return new FlagValues(DerivedDefaults.apply(values, DerivedDefaults::hostAddress), warnings);
         }
         Map<String, String> inFile = EtcdConfigFile.read(Path.of(file), warnings);
+        String check = values.remove(EtcdFlag.QUORLITE_CHECK.key());
+        inFile.compute(EtcdFlag.QUORLITE_CHECK.key(), (key, unused) -> check);
         values.entrySet().removeAll(inFile.entrySet());
         for (EtcdFlag flag : EtcdFlag.values()) {
             if (flag.isSecurity() && values.containsKey(flag.key())) {
@@ -114,7 +117,7 @@ public final class FlagParser {
             warnings.add(
                     file + " replaces these flags or variables: " + String.join(", ", new TreeMap<>(values).keySet()));
         }
-        return new FlagValues(inFile, warnings);
+        return new FlagValues(DerivedDefaults.apply(inFile, DerivedDefaults::hostAddress), warnings);
     }
 
     /** Returns the current name of a flag, or null if it is unknown. Many flags were "experimental" in etcd 3.5. */

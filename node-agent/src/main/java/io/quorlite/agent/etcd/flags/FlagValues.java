@@ -36,6 +36,20 @@ public final class FlagValues {
         this.warnings = List.copyOf(warnings);
     }
 
+    /** Checks the values that etcd parses together with its command line: URLs, numbers and durations. */
+    void requireSyntax() {
+        for (EtcdFlag flag : EtcdFlag.values()) {
+            if (flag.key().endsWith("-urls")) {
+                var unused = urls(flag);
+            } else if (flag.defaultValue().matches("\\d+[smh]")) {
+                var unused = duration(flag);
+            } else if (flag.defaultValue().matches("\\d+") && flag != EtcdFlag.AUTO_COMPACTION_RETENTION) {
+                var unused = number(flag, Long.MIN_VALUE, Long.MAX_VALUE);
+            }
+        }
+        var unused = choice(EtcdFlag.INITIAL_CLUSTER_STATE, "new", "existing");
+    }
+
     /** Returns the messages about sources that were not understood or not used. */
     public List<String> warnings() {
         return warnings;

@@ -14,6 +14,8 @@ public record UnsupportedFlag(String key, boolean isBoolean, Handling handling, 
     public enum Handling {
         /** Logs one line. */
         IGNORED,
+        /** Logs a warning, unless the value turns the feature off. */
+        IGNORED_WITH_WARNING,
         /** Fails, unless the value turns the feature off. */
         REFUSED,
         /** Fails if the member has no data yet, because the member would otherwise found a cluster of its own. */
@@ -71,11 +73,8 @@ public record UnsupportedFlag(String key, boolean isBoolean, Handling handling, 
                 Handling.REFUSED_AT_BOOTSTRAP,
                 "Quorlite has no discovery; list the members in --initial-cluster",
                 "discovery discovery-srv discovery-token discovery-endpoints");
-        add(
-                all,
-                Handling.REFUSED,
-                "Quorlite does not serve the v2 API; remove the flag",
-                "enable-v2? enable-v2v3 proxy");
+        add(all, Handling.REFUSED, "Quorlite does not serve the v2 API; remove the flag", "enable-v2v3 proxy");
+        add(all, Handling.IGNORED_WITH_WARNING, "Quorlite does not serve the v2 API", "enable-v2?");
         return List.copyOf(all);
     }
 

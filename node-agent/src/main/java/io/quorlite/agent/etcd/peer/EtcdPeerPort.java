@@ -53,6 +53,11 @@ public final class EtcdPeerPort implements PeerPort {
         return routes;
     }
 
+    /** Returns the certificates, or null for plaintext. */
+    public @Nullable FileTls tls() {
+        return tls;
+    }
+
     /** Returns a client for the routes of other members. */
     public PeerClient client() {
         return new PeerClient(tls);

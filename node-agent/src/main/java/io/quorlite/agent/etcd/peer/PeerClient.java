@@ -11,13 +11,14 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes blocking HTTP {@code GET} requests to another member's peer port. It uses a plain socket, because the JDK's
+ * Makes blocking HTTP requests to another member's peer port. It uses a plain socket, because the JDK's
  * HTTP clients either have no timeout for a stalled body or do not report a truncated one. Thread-safe.
  */
 public final class PeerClient {
@@ -41,12 +42,34 @@ public final class PeerClient {
      * @throws IOException if the peer is unreachable, fails TLS verification, or sends nothing for ten seconds
      */
     public Response get(PeerAddress peer, String path) throws IOException {
+        return send(peer, "GET", path, READ_MILLIS);
+    }
+
+    /**
+     * Sends a {@code POST} request without a body, and returns the text of the response.
+     *
+     * @throws IOException unless Quorlite responds with status 200 within {@code timeout}
+     */
+    public String post(PeerAddress peer, String path, Duration timeout) throws IOException {
+        try (Response response = send(peer, "POST", path, Math.toIntExact(timeout.toMillis()))) {
+            if (!response.isQuorlite()) {
+                throw new IOException("the server there is not Quorlite");
+            }
+            if (response.status() != 200) {
+                throw new IOException(
+                        response.status() == 404 ? "it is starting, or does not support the request" : response.text());
+            }
+            return response.text();
+        }
+    }
+
+    private Response send(PeerAddress peer, String method, String path, int readMillis) throws IOException {
         Socket plain = new Socket();
         try {
             plain.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_MILLIS);
-            plain.setSoTimeout(READ_MILLIS);
+            plain.setSoTimeout(readMillis);
             Socket socket = tls == null ? plain : tls.dialing(peer, plain);
-            String request = "GET " + path + " HTTP/1.1\r\nHost: " + peer + "\r\nConnection: close\r\n\r\n";
+            String request = method + " " + path + " HTTP/1.1\r\nHost: " + peer + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             InputStream in = new BufferedInputStream(socket.getInputStream());
             String head = head(in);

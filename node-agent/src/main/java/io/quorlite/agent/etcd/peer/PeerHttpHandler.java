@@ -9,13 +9,13 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpChunkedInput;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedNioFile;
 import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
@@ -68,13 +68,16 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         serving = true;
-        String path = request.uri();
-        PeerRoutes.Route route = request.method().equals(HttpMethod.GET) ? routes.find(path) : null;
+        QueryStringDecoder target = new QueryStringDecoder(request.uri());
+        String path = target.rawPath();
+        PeerRoutes.Handler route = routes.find(request.method().name(), path);
         if (request.decoderResult().isFailure()) {
             ctx.close();
         } else if (route != null) {
+            var parts = new PeerRoutes.Request(
+                    target.parameters(), request.headers().get(HttpHeaderNames.USER_AGENT, ""));
             try {
-                executor.execute(() -> send(ctx, reply(route)));
+                executor.execute(() -> sendFromEventLoop(ctx, reply(route, parts)));
             } catch (RejectedExecutionException e) {
                 send(ctx, Reply.text(503, "too many requests on the peer port; retry"));
             }
@@ -86,11 +89,22 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private static Reply reply(PeerRoutes.Route route) {
+    private static Reply reply(PeerRoutes.Handler route, PeerRoutes.Request request) {
         try {
-            return route.get();
+            return route.handle(request);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Reply.text(503, "this member is stopping");
         } catch (IOException | RuntimeException e) {
             return Reply.text(500, ErrorTranslator.describe(e));
+        }
+    }
+
+    private static void sendFromEventLoop(ChannelHandlerContext ctx, Reply reply) {
+        try {
+            ctx.executor().execute(() -> send(ctx, reply));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the peer port has closed meanwhile", e);
         }
     }
 

@@ -3,20 +3,33 @@ package io.quorlite.agent.etcd.peer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The paths that the peer port serves to HTTP {@code GET} requests. Paths may change while it serves. Thread-safe. */
+/** The paths that the peer port serves over HTTP. Paths may change while it serves. Thread-safe. */
 public final class PeerRoutes {
     /** The response header by which a member tells a Quorlite peer from an etcd peer. */
     static final String PRODUCT_HEADER = "x-quorlite-version";
 
-    private final Map<String, Route> routes = new ConcurrentHashMap<>();
+    private final Map<String, Handler> routes = new ConcurrentHashMap<>();
 
     /** Produces a response. It runs outside the event loop and may block. An exception yields status 500. */
     public interface Route {
         Reply get() throws IOException;
+    }
+
+    /** A {@link Route} that depends on the request. */
+    public interface Handler {
+        Reply handle(Request request) throws IOException, InterruptedException;
+    }
+
+    /** The parts of a request that a handler can use. A missing value is an empty string. */
+    public record Request(Map<String, List<String>> parameters, String userAgent) {
+        public String parameter(String name) {
+            return parameters.getOrDefault(name, List.of("")).get(0);
+        }
     }
 
     /**
@@ -35,16 +48,25 @@ public final class PeerRoutes {
         }
     }
 
-    /** Serves {@code path}, replacing any earlier route for that path. */
+    /** Serves {@code GET} requests for {@code path}, replacing any earlier route for them. */
     public void put(String path, Route route) {
-        routes.put(path, route);
+        onGet(path, request -> route.get());
+    }
+
+    public void onGet(String path, Handler handler) {
+        routes.put("GET " + path, handler);
+    }
+
+    public void onPost(String path, Handler handler) {
+        routes.put("POST " + path, handler);
     }
 
     public void remove(String path) {
-        routes.remove(path);
+        routes.remove("GET " + path);
+        routes.remove("POST " + path);
     }
 
-    @Nullable Route find(String path) {
-        return routes.get(path);
+    @Nullable Handler find(String method, String path) {
+        return routes.get(method + " " + path);
     }
 }

@@ -1,52 +1,100 @@
 package io.quorlite.agent.etcd.takeover;
 
+import io.quorlite.agent.config.InPlaceMove;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Checks, at each later start of a member, that etcd has not run in the directory since the takeover. Stateless. */
+/** Decides, at each start in a directory that has Quorlite's data, what becomes of etcd's files there. Stateless. */
 final class CompletedTakeover {
+    private static final Logger log = LoggerFactory.getLogger(CompletedTakeover.class);
+
     private CompletedTakeover() {}
 
-    /** Checks a directory that has an identity, and publishes its state for peers that have not started yet. */
+    /**
+     * Retires the files that were taken over, and publishes the takeover's state for peers that have not started yet.
+     * If {@code etcdutl snapshot restore} has replaced etcd's files, moves Quorlite's data aside instead. The caller
+     * holds the directory's lock.
+     *
+     * @throws AgentException if the directory has any other data of etcd
+     */
     static void resume(EtcdDirectory etcd, TakeoverPeers peers) throws IOException {
+        requireNotNested(etcd);
         TakeoverState stored = TakeoverFile.read(etcd.root());
-        if (stored == null || stored.plan() == null) {
-            if (etcd.hasDatabase()) {
-                throw conflict(etcd, "Quorlite's data was not converted from etcd's");
+        TakeoverState taken = stored == null || stored.plan() == null ? null : stored;
+        etcd.requireStopped();
+        TakeoverState inPlace = taken == null || taken.retired() ? null : taken;
+        // An unchanged stamp saves reading the files. A copy of the directory changes the stamp, not the fingerprint.
+        if (etcd.hasDatabase() && (inPlace == null || !etcd.stamp().equals(inPlace.stamp()))) {
+            MemberSummary now = summary(etcd);
+            if (inPlace == null || !now.fingerprint().equals(inPlace.summary().fingerprint())) {
+                yieldToRestore(etcd, now, taken);
+                return;
             }
-            return;
         }
-        String stamp = etcd.hasDatabase() ? verifiedStamp(etcd, stored) : stored.stamp();
-        TakeoverState current = new TakeoverState(stored.summary(), stamp, stored.plan(), true);
-        if (!current.equals(stored)) {
-            TakeoverFile.write(etcd.root(), current);
+        if (taken != null) {
+            if (inPlace != null) {
+                retire(etcd, inPlace);
+            }
+            peers.publish(taken::asRetired);
         }
-        peers.publish(() -> current);
     }
 
-    /** Reads etcd's files only if their stamp has changed, as after a copy of the directory. */
-    private static String verifiedStamp(EtcdDirectory etcd, TakeoverState stored) throws IOException {
-        etcd.requireStopped();
-        String stamp = etcd.stamp();
-        if (stamp.equals(stored.stamp())) {
-            return stamp;
+    private static void retire(EtcdDirectory etcd, TakeoverState taken) throws IOException {
+        RetiredFiles files = new RetiredFiles(etcd);
+        files.retire();
+        TakeoverFile.write(etcd.root(), taken.asRetired());
+        files.database()
+                .ifPresent(database -> log.info(
+                        "moved etcd's database to {}, so etcd no longer starts in this directory; to go back, run"
+                                + " 'node-agent recover to-etcd'",
+                        database));
+    }
+
+    /** A {@code mv} of a restored directory lands inside {@code member} if the placeholder has come back before. */
+    private static void requireNotNested(EtcdDirectory etcd) throws IOException {
+        Path member = etcd.root().resolve("member");
+        if (new EtcdDirectory(member, etcd.wal()).hasDatabase()) {
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "ETCD_TAKEOVER",
+                    "There is a database of etcd in " + member.resolve("member") + ", one level too deep.",
+                    "To restore that data, put the directory in the place of " + member
+                            + " while this member is stopped. Otherwise delete the directory.");
         }
-        MemberSummary now;
+    }
+
+    private static MemberSummary summary(EtcdDirectory etcd) throws IOException {
         try {
-            now = etcd.summary();
+            return etcd.summary();
         } catch (DamagedBackupException e) {
-            throw conflict(etcd, "etcd's files have changed since the takeover and cannot be read: " + e.getMessage());
+            throw conflict(etcd, "etcd's files cannot be read: " + e.getMessage());
         }
-        if (!now.fingerprint().equals(stored.summary().fingerprint())) {
+    }
+
+    private static void yieldToRestore(EtcdDirectory etcd, MemberSummary now, @Nullable TakeoverState taken)
+            throws IOException {
+        if (!now.isFreshlyRestored()) {
             throw conflict(
                     etcd,
-                    "etcd has run since the takeover. Its revision was "
-                            + stored.summary().data().revision() + " then, and is "
-                            + now.data().revision() + " now");
+                    taken == null
+                            ? "Quorlite's data was not converted from etcd's"
+                            : "etcd's files have changed or returned since the takeover. Their revision was "
+                                    + taken.summary().data().revision() + " then, and is "
+                                    + now.data().revision() + " now");
         }
-        return stamp;
+        Path aside = InPlaceMove.moveNodeAside(etcd.root());
+        log.warn(
+                "{} has been replaced by a restored snapshot at revision {}, which is now taken over; the previous"
+                        + " data was moved to {}",
+                etcd.root().resolve("member"),
+                now.data().revision(),
+                aside);
     }
 
     private static AgentException conflict(EtcdDirectory etcd, String reason) {
@@ -54,7 +102,7 @@ final class CompletedTakeover {
                 ExitCode.CONFLICT,
                 "ETCD_TAKEOVER",
                 etcd.root() + " has data of both etcd and Quorlite, and " + reason + ".",
-                TakeoverRound.START_OVER + " To continue with Quorlite's data instead, move 'member' out of the data"
-                        + " directory.");
+                "To continue with Quorlite's data, move 'member' out of the data directory. "
+                        + TakeoverRound.START_OVER);
     }
 }

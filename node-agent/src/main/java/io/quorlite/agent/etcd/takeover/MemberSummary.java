@@ -38,6 +38,14 @@ record MemberSummary(EtcdLog log, EtcdContents data, List<EtcdMember> members) {
         return member(id()).map(EtcdMember::label).orElse(Long.toHexString(id()));
     }
 
+    /**
+     * Returns whether {@code etcdutl snapshot restore} wrote the files, and etcd has not run on them. Such a log ends at
+     * a snapshot in term 1. A new member that never had a leader is also in term 1, but has no snapshot.
+     */
+    boolean isFreshlyRestored() {
+        return log.term() == 1 && log.baseIndex() > 0 && log.baseIndex() == log.lastIndex();
+    }
+
     List<EtcdMember> participants() {
         return members.stream().filter(EtcdMember::isParticipant).toList();
     }

@@ -84,7 +84,7 @@ final class MemberTakeover {
         try {
             MemberSummary summary = etcd.summary();
             etcd.requireUnchanged(stamp);
-            return new TakeoverState(summary, stamp, null, false);
+            return new TakeoverState(summary, stamp, null, false, false);
         } catch (DamagedBackupException e) {
             etcd.requireUnchanged(stamp);
             throw etcd.refusal(
@@ -197,11 +197,7 @@ final class MemberTakeover {
         etcd.requireUnchanged(state.stamp());
         directory.commit(plan.identity(state.summary().id()));
         store(state.asStarted());
-        log.info(
-                "took over etcd's cluster {} at revision {}; etcd's files in {} are unchanged and no longer updated",
-                Long.toHexString(plan.clusterId()),
-                plan.revision(),
-                etcd.root().resolve("member"));
+        log.info("took over etcd's cluster {} at revision {}", Long.toHexString(plan.clusterId()), plan.revision());
     }
 
     private void store(TakeoverState next) throws IOException {

@@ -1,12 +1,14 @@
 package io.quorlite.agent.etcd.takeover;
 
+import io.quorlite.agent.config.InPlaceMove;
 import io.quorlite.agent.etcd.peer.PeerClient;
 import io.quorlite.agent.etcd.peer.PeerRoutes;
 import io.quorlite.agent.etcd.peer.PeerServer;
+import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
+import io.quorlite.internal.storage.disk.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /** The entry point of this package, which the {@code etcd} command calls at every start. Stateless. */
 public final class Takeover {
@@ -18,27 +20,46 @@ public final class Takeover {
         PeerServer start() throws IOException;
     }
 
+    /** Returns whether the directory has a database or a WAL in a place where etcd would use it. */
+    public static boolean hasEtcdData(Path directory, EtcdSetup setup) throws IOException {
+        return setup.directory(directory).exists();
+    }
+
     /**
      * Takes over etcd's data if the directory has any, and blocks until the other voters have done so too. The
-     * directory then has an identity from which the datastore can open. If the takeover happened earlier, checks that
-     * etcd has not run since. Does nothing to any other directory.
+     * directory then has an identity from which the datastore can open, and etcd can no longer start there. Does
+     * nothing to a directory without etcd's data.
      *
-     * @param walDirectory the value of {@code --wal-dir}; null for the default
      * @param routes must also be served after the datastore has opened, for peers that start later
      * @throws io.quorlite.agent.error.AgentException if the takeover is refused
      */
-    public static void run(
-            Path directory, @Nullable Path walDirectory, PeerClient client, PeerRoutes routes, PeerPortStarter port)
+    public static void run(Path directory, EtcdSetup setup, PeerClient client, PeerRoutes routes, PeerPortStarter port)
             throws IOException {
-        Path wal = walDirectory == null ? directory.resolve("member/wal") : walDirectory;
-        run(new EtcdDirectory(directory, wal), new HttpPeers(client, routes, port), MemberTakeover.Timing.DEFAULT);
+        setup.record(directory);
+        run(setup.directory(directory), new HttpPeers(client, routes, port), MemberTakeover.Timing.DEFAULT);
     }
 
     static void run(EtcdDirectory etcd, TakeoverPeers peers, MemberTakeover.Timing timing) throws IOException {
-        if (PreparedDirectory.isCommitted(etcd.root())) {
-            CompletedTakeover.resume(etcd, peers);
-        } else if (etcd.exists()) {
+        resume(etcd, peers);
+        if (!PreparedDirectory.isCommitted(etcd.root()) && etcd.exists()) {
             MemberTakeover.run(etcd, peers, timing);
+            resume(etcd, peers);
+        }
+    }
+
+    private static void resume(EtcdDirectory etcd, TakeoverPeers peers) throws IOException {
+        Path root = etcd.root();
+        if (!PreparedDirectory.isCommitted(root) && !InPlaceMove.isInterrupted(root)) {
+            return;
+        }
+        try (DirectoryLock lock = DirectoryLock.take(root)) {
+            DiskSpace.freeSpaceForStart(root);
+            if (InPlaceMove.isInterrupted(root)) {
+                InPlaceMove.finish(root);
+            }
+            if (PreparedDirectory.isCommitted(root)) {
+                CompletedTakeover.resume(etcd, peers);
+            }
         }
     }
 }

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param stamp the {@linkplain EtcdDirectory#stamp stamp} of the files that {@code summary} describes
  * @param plan the plan for which the member is prepared; null if there is none
  * @param started whether the member has stored its identity, and may have accepted writes since
+ * @param retired whether etcd's files were {@linkplain RetiredFiles moved away}. Release 0.3 left them in place
  */
 record TakeoverState(
-        MemberSummary summary, String stamp, @Nullable TakeoverPlan plan, boolean started) {
+        MemberSummary summary, String stamp, @Nullable TakeoverPlan plan, boolean started, boolean retired) {
     private static final Gson GSON = new Gson();
 
     /**
@@ -37,10 +38,14 @@ record TakeoverState(
     }
 
     TakeoverState preparedFor(@Nullable TakeoverPlan next) {
-        return new TakeoverState(summary, stamp, next, false);
+        return new TakeoverState(summary, stamp, next, false, false);
     }
 
     TakeoverState asStarted() {
-        return new TakeoverState(summary, stamp, plan, true);
+        return new TakeoverState(summary, stamp, plan, true, false);
+    }
+
+    TakeoverState asRetired() {
+        return new TakeoverState(summary, stamp, plan, true, true);
     }
 }

@@ -1,6 +1,7 @@
 /**
  * Takes over the data directory of a stopped etcd before the datastore opens. Start with
- * {@link io.quorlite.agent.etcd.takeover.Takeover}. etcd's files are only read.
+ * {@link io.quorlite.agent.etcd.takeover.Takeover}. etcd's files are only read until the
+ * takeover has committed, and are then <em>retired</em>: moved to a place where etcd does not find them.
  *
  * <p>A <em>participant</em> is a voter that has run in the etcd cluster. The <em>source</em> is the participant whose
  * database has applied the most entries. Every participant goes through these steps:

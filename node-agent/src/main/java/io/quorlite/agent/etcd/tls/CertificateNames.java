@@ -63,7 +63,11 @@ public record CertificateNames(String commonName, List<String> hosts, List<Strin
         if (hosts.isEmpty()) {
             return false;
         }
-        String reverse = IpLiteral.canonical(remote.getCanonicalHostName());
+        return isNamed(IpLiteral.canonical(remote.getCanonicalHostName()))
+                || ReverseNames.SYSTEM.of(remote).stream().anyMatch(this::isNamed);
+    }
+
+    private boolean isNamed(String reverse) {
         return hosts.stream()
                 .anyMatch(host -> host.startsWith("*.") ? reverse.endsWith(host.substring(1)) : reverse.equals(host));
     }

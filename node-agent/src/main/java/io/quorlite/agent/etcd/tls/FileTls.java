@@ -5,7 +5,6 @@ import io.quorlite.agent.pki.Credentials;
 import io.quorlite.agent.pki.Pem;
 import io.quorlite.agent.pki.ReloadingIdentity;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.tls.TlsIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -23,8 +22,10 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +38,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +49,17 @@ public final class FileTls {
     private static final List<String> SYSTEM_CA_FILES =
             List.of("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem");
 
+    static {
+        LenientCertificates.install();
+        // The JDK fails a handshake whose server name is no valid DNS name, such as etcd_1. No server here needs the
+        // name.
+        System.setProperty("jdk.tls.server.disableExtensions", "server_name");
+    }
+
     private final TlsFiles files;
     private final ReloadedFiles<ReloadingIdentity> own;
     private final ReloadedFiles<ReloadingIdentity> dialing;
-    private final @Nullable ReloadedFiles<TlsIdentity> trusted;
+    private final @Nullable ReloadedFiles<GoTrust> trusted;
     private final @Nullable ReloadedFiles<Set<BigInteger>> revoked;
 
     /**
@@ -126,8 +134,29 @@ public final class FileTls {
         }
     }
 
-    /** Verifies the other side of one connection. */
-    private final class Verifier implements X509TrustManager {
+    /** Returns the earliest expiry time of the certificates that this member presents. */
+    public Instant expiry() {
+        return Stream.of(own, dialing)
+                .flatMap(keys -> Stream.of(chain(keys)))
+                .map(certificate -> certificate.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** Verifies this member's certificates as a peer with the same flags would, if it reaches this member at {@code host}. */
+    public void verifyOwn(String host) throws CertificateException {
+        new Verifier(host).checkServerTrusted(chain(own), "");
+        if (trusted != null) {
+            new Verifier(null).checkClientTrusted(chain(dialing), "");
+        }
+    }
+
+    private static X509Certificate[] chain(ReloadedFiles<ReloadingIdentity> keys) {
+        return keys.get().credentials().orElseThrow().chain().toArray(X509Certificate[]::new);
+    }
+
+    /** Verifies the other side of one connection. The JDK would add its own checks to a plain {@code X509TrustManager}. */
+    private final class Verifier extends X509ExtendedTrustManager {
         private final @Nullable String serverHost;
 
         Verifier(@Nullable String serverHost) {
@@ -139,8 +168,32 @@ public final class FileTls {
             if (trusted == null) {
                 throw new CertificateException("no CA is configured for client certificates");
             }
-            trusted.get().trustManager().checkClientTrusted(chain, authType);
+            trusted.get().verify(chain, GoTrust.Usage.CLIENT);
             requireAllowed(chain);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+                throws CertificateException {
+            checkClientTrusted(chain, authType);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+                throws CertificateException {
+            checkClientTrusted(chain, authType);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+                throws CertificateException {
+            checkServerTrusted(chain, authType);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+                throws CertificateException {
+            checkServerTrusted(chain, authType);
         }
 
         @Override
@@ -148,7 +201,7 @@ public final class FileTls {
             if (files.selfSigned()) {
                 return;
             }
-            (trusted == null ? systemTrust() : trusted.get()).trustManager().checkServerTrusted(chain, authType);
+            (trusted == null ? systemTrust() : trusted.get()).verify(chain, GoTrust.Usage.SERVER);
             CertificateNames names = CertificateNames.of(chain[0]);
             if (serverHost == null || !names.covers(serverHost)) {
                 throw new CertificateException(
@@ -161,7 +214,7 @@ public final class FileTls {
         public X509Certificate[] getAcceptedIssuers() {
             return trusted == null
                     ? new X509Certificate[0]
-                    : trusted.get().trustManager().getAcceptedIssuers();
+                    : trusted.get().authorities().toArray(X509Certificate[]::new);
         }
     }
 
@@ -183,7 +236,7 @@ public final class FileTls {
         }
     }
 
-    private static TlsIdentity systemTrust() throws CertificateException {
+    private static GoTrust systemTrust() throws CertificateException {
         Path bundle = Stream.concat(Stream.ofNullable(System.getenv("SSL_CERT_FILE")), SYSTEM_CA_FILES.stream())
                 .map(Path::of)
                 .filter(Files::isReadable)
@@ -196,10 +249,8 @@ public final class FileTls {
         }
     }
 
-    private static TlsIdentity trusting(Path file) throws IOException, CertificateException {
-        ReloadingIdentity identity = new ReloadingIdentity(InstantSource.system());
-        identity.setTrustedCas(Pem.certificateBlocks(text(file)));
-        return identity.tls();
+    private static GoTrust trusting(Path file) throws IOException, CertificateException {
+        return new GoTrust(Pem.certificateBlocks(text(file)));
     }
 
     private static ReloadedFiles<ReloadingIdentity> keys(TlsFiles.KeyPairFiles pair) {

@@ -35,6 +35,7 @@ class ClusterSummaryTest {
 
     private final List<KnownMember> known = new ArrayList<>();
     private final Map<Long, MemberResponse> answers = new HashMap<>();
+    private @Nullable String adminAddress = "127.0.0.1:2382";
     private final List<NodeStatus.Progress> progress = new ArrayList<>();
 
     private NodeStatus.@Nullable Disk disk; // this and the next fields apply to statuses created afterwards
@@ -79,7 +80,7 @@ class ClusterSummaryTest {
                 8_000_000_000L,
                 alarms,
                 end,
-                new NodeStatus.Addresses(List.of(), "", null),
+                new NodeStatus.Addresses(List.of(), "", adminAddress),
                 id == leaderId ? progress : List.of(),
                 disk,
                 null,
@@ -344,6 +345,22 @@ class ClusterSummaryTest {
         assertThat(summary(1, 1).warnings())
                 .extracting(ClusterStatus.Warning::text)
                 .containsExactly("the certificate of n1 expires in 3 d and has not been renewed");
+    }
+
+    @Test
+    void namesTheLauncherForCertificatesThatNoNodeRenews() {
+        adminAddress = null;
+        voters(1);
+        answers.put(
+                1L,
+                MemberResponse.of(
+                        status(1, 1, 1_000, NOW.plus(Duration.ofDays(10)).toString())));
+
+        assertThat(summary(1, 1).warnings())
+                .extracting(ClusterStatus.Warning::text)
+                .singleElement()
+                .asString()
+                .startsWith("a certificate of n1 expires in 10 d. Replace the files that its launcher supplies");
     }
 
     @Test

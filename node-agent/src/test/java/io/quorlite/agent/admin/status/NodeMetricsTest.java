@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.routes.AdminRoutes;
+import io.quorlite.agent.admin.routes.DefragRoute;
 import io.quorlite.agent.admin.routes.RunningConfiguration;
 import io.quorlite.agent.admin.server.AdminCaller;
 import io.quorlite.agent.admin.server.AdminCaller.Access;
@@ -72,7 +73,7 @@ class NodeMetricsTest {
         status = new StatusSource(node);
         RunningConfiguration configuration =
                 new RunningConfiguration(configuration(), this::configuration, Map.of(Key.LOG_LEVEL, next -> {}));
-        routes = AdminRoutes.create(node, status, configuration, server, null);
+        routes = AdminRoutes.create(node, status, configuration, server, null, new DefragRoute(node, null));
     }
 
     private Configuration configuration() {

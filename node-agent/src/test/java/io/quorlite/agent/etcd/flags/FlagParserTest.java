@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,8 @@ class FlagParserTest {
             value = {
                 "--nme x | not defined: -nme",
                 "--name | needs an argument",
+                "--listen-client-urls=localhost:2379 | is not http://HOST:PORT",
+                "--snapshot-count=many | use an integer",
                 "--client-cert-auth false | 'false' is not a valid flag",
                 "--client-cert-auth=yes | invalid boolean",
                 "---name=x | is not a valid flag",
@@ -75,9 +78,7 @@ class FlagParserTest {
     @ParameterizedTest
     @ValueSource(strings = {"5", "5d", "-1s", "1s ", "s", "9999999999h"})
     void rejectsADurationThatGoRejectsOrThatIsNegative(String text) {
-        FlagValues flags = flags(Map.of(), "--grpc-keepalive-interval=" + text);
-
-        assertThatThrownBy(() -> flags.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))
+        assertThatThrownBy(() -> FlagParser.parse(List.of("--grpc-keepalive-interval=" + text)))
                 .hasMessageContaining("--grpc-keepalive-interval");
     }
 
@@ -127,10 +128,52 @@ class FlagParserTest {
                 "client_transport_security: {client-cert-auth: true}",
                 "peer-transport-security: true",
                 "client_cert_auth: true",
+                "client-transport-security: {ca-file: ca.crt}",
+                "peer-transport-security: {peer-trusted-ca-file: ca.crt}",
+                "&self {<<: *self}",
                 "cipher-suite: [x]"
             })
     void rejectsASecuritySettingThatTheFileMisspells(String content) {
         assertThatThrownBy(() -> file(content)).hasMessageContaining("etcd.yaml");
+    }
+
+    @Test
+    void readsAFileAsGoDoes() throws IOException {
+        FlagValues flags = file("""
+                x-defaults: &defaults {name: first, data-dir: merged}
+                x-tls: &tls {trusted-ca-file: ca.crt, cert-file: merged.crt}
+                <<: *defaults
+                name: second
+                name: a
+                ca-file:
+                listen-client-urls: http://127.0.0.1:1
+                initial-cluster: default=http://localhost:2380
+                quota-backend-bytes: 8.589934592e+09
+                peer-transport-security:
+                  <<: [*tls]
+                  cert-file: own.crt
+                  ca-file: ''
+                  peer-client-cert-auth: true
+                ---
+                """, "--quorlite-check");
+
+        assertThat(flags.text(EtcdFlag.NAME)).isEqualTo("a");
+        assertThat(flags.text(EtcdFlag.DATA_DIR)).isEqualTo("merged");
+        assertThat(flags.text(EtcdFlag.QUOTA_BACKEND_BYTES)).isEqualTo("8589934592");
+        assertThat(flags.text(EtcdFlag.PEER_TRUSTED_CA_FILE)).isEqualTo("ca.crt");
+        assertThat(flags.text(EtcdFlag.PEER_CERT_FILE)).isEqualTo("own.crt");
+        assertThat(flags.isSet(EtcdFlag.ADVERTISE_CLIENT_URLS)).isTrue();
+        assertThat(flags.isSet(EtcdFlag.INITIAL_CLUSTER)).isFalse();
+        assertThat(flags.isOn(EtcdFlag.QUORLITE_CHECK)).isTrue();
+    }
+
+    @Test
+    void advertisesTheHostsAddressForAWildcardListener() {
+        Map<String, String> given = Map.of("listen-peer-urls", "http://0.0.0.0:7");
+
+        assertThat(DerivedDefaults.apply(given, () -> Optional.of("192.0.2.1")))
+                .containsEntry("initial-advertise-peer-urls", "http://192.0.2.1:7");
+        assertThat(DerivedDefaults.apply(given, Optional::empty)).isEqualTo(given);
     }
 
     @Test

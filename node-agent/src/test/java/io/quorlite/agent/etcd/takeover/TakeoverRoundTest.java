@@ -31,7 +31,7 @@ class TakeoverRoundTest {
     }
 
     private static TakeoverState state(long id, String summary) {
-        return new TakeoverState(Summaries.summary(id, ROLES, summary), "", null, false);
+        return new TakeoverState(Summaries.summary(id, ROLES, summary), "", null, false, false);
     }
 
     private static TakeoverStep next(TakeoverState own, TakeoverState... peers) {

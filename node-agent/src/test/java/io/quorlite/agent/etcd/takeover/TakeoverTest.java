@@ -1,5 +1,6 @@
 package io.quorlite.agent.etcd.takeover;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,7 +130,6 @@ class TakeoverTest {
     @Test
     void singleMemberKeepsHistoryRevisionsAndLeases() throws Exception {
         cluster(5);
-        String stamp = etcd(1).stamp();
         takeOver(1, LIMIT);
 
         MemberIdentity identity;
@@ -153,7 +154,6 @@ class TakeoverTest {
                     .hasMessageContaining("compacted");
             assertThat(store.leases().get()).containsExactly(DatabaseFixture.LEASE);
         }
-        assertThat(etcd(1).stamp()).isEqualTo(stamp);
     }
 
     @Test
@@ -181,6 +181,7 @@ class TakeoverTest {
         takeOverAll();
         servers.remove(0).close();
         TakeoverState started = Objects.requireNonNull(TakeoverFile.read(etcd(1).root()));
+        new RetiredFiles(etcd(1)).bringBack("");
         Files.delete(etcd(1).root().resolve("identity"));
         assertRefuses(1, "'identity' is missing");
 
@@ -193,7 +194,7 @@ class TakeoverTest {
     @Test
     void discardsAnInterruptedConversion() throws Exception {
         cluster(3);
-        TakeoverFile.write(etcd(1).root(), new TakeoverState(etcd(1).summary(), "", null, false));
+        TakeoverFile.write(etcd(1).root(), new TakeoverState(etcd(1).summary(), "", null, false, false));
         Files.writeString(Files.createDirectory(etcd(1).root().resolve("db")).resolve("quorlite.db"), "half");
 
         takeOver(1, LIMIT);
@@ -201,18 +202,151 @@ class TakeoverTest {
         assertThat(revision(1)).isEqualTo(3);
     }
 
-    @Test
-    void laterStartAcceptsCopiedOrDeletedFilesButNotNewWritesOfEtcd() throws Exception {
-        cluster(3);
+    /** Leaves the directory as release 0.3 did after a takeover: with etcd's files in place. */
+    private void takeOverLikeRelease03() throws IOException {
         takeOver(1, LIMIT);
-        Files.setLastModifiedTime(etcd(1).database(), FileTime.fromMillis(1000));
+        new RetiredFiles(etcd(1)).bringBack("");
+        Path state = etcd(1).root().resolve(TakeoverFile.NAME);
+        Files.writeString(state, Files.readString(state).replace(",\"retired\":true", ""));
+    }
+
+    private List<Path> setAside() throws IOException {
+        try (Stream<Path> files = Files.list(etcd(1).root())) {
+            return files.filter(file -> file.getFileName().toString().startsWith("old-"))
+                    .toList();
+        }
+    }
+
+    /** Writes the files of {@code etcdutl snapshot restore} for a single member. */
+    private void restore(long revision) throws IOException {
+        DatabaseFixture.write(etcd(1).database(), 1, revision, members);
+        new WalFixture(CLUSTER, 1)
+                .entries(1, 1, 1, WalFixture.EMPTY)
+                .commit(1, 1)
+                .snapshot(1)
+                .write(etcd(1).wal());
+    }
+
+    @Test
+    void leavesEtcdNeitherItsDatabaseNorItsWal() throws Exception {
+        cluster(3);
+
         takeOver(1, LIMIT);
 
+        assertThat(etcd(1).exists()).isFalse();
+        assertThat(etcd(1).database()).content().contains("recover to-etcd");
+        assertThat(etcd(1).root().resolve("etcd-before-takeover/snap/db")).isNotEmptyFile();
+        assertThat(etcd(1).wal().resolve("etcd-before-takeover")).isDirectoryContaining("glob:**.wal");
+    }
+
+    @Test
+    void protectsACopiedDirectoryOfRelease03AtItsNextStart() throws Exception {
+        cluster(3);
+        takeOverLikeRelease03();
+        Files.setLastModifiedTime(etcd(1).database(), FileTime.fromMillis(1000));
+
+        takeOver(1, LIMIT);
+
+        assertThat(etcd(1).exists()).isFalse();
+        assertThat(revision(1)).isEqualTo(3);
+    }
+
+    @Test
+    void finishesMovingTheFilesAfterACrash() throws Exception {
+        cluster(3);
+        takeOverLikeRelease03();
+        Files.move(etcd(1).database(), etcd(1).root().resolve("etcd-before-takeover.db"));
+
+        takeOver(1, LIMIT);
+
+        assertThat(etcd(1).hasWal()).isFalse();
+    }
+
+    @Test
+    void refusesTwoHistoriesUntilMemberIsMovedAway() throws Exception {
+        cluster(3);
+        takeOverLikeRelease03();
+
         write(1, 3, 4); // a write that is only in the WAL
-        assertRefuses(1, "etcd has run since the takeover");
+        assertRefuses(1, "has data of both etcd and Quorlite");
 
         FileTrees.delete(etcd(1).root().resolve("member"));
         takeOver(1, LIMIT);
+        assertThat(revision(1)).isEqualTo(3);
+        assertThat(setAside()).isEmpty();
+    }
+
+    @Test
+    void refusesTheFilesOfAnEtcdThatStartedEmpty() throws Exception {
+        cluster(3);
+        takeOver(1, LIMIT);
+        DatabaseFixture.write(etcd(1).database(), 1, 2, members);
+        new WalFixture(CLUSTER, 1)
+                .entries(1, 1, 1, WalFixture.EMPTY)
+                .commit(1, 1)
+                .write(etcd(1).wal());
+
+        assertRefuses(1, "has data of both etcd and Quorlite");
+    }
+
+    @Test
+    void takesOverEachRestoredSnapshotAndKeepsThePreviousData() throws Exception {
+        cluster(9);
+        takeOver(1, LIMIT);
+        Path operators = Files.writeString(etcd(1).root().resolve("snapshot.db"), "stays");
+
+        for (int restores = 1; restores <= 2; restores++) { // the second restore writes the very same files
+            restore(4);
+            takeOver(1, LIMIT);
+
+            assertThat(revision(1)).isEqualTo(4);
+            assertThat(setAside())
+                    .hasSize(restores)
+                    .allSatisfy(old -> assertThat(old.resolve("db/quorlite.db")).exists());
+        }
+        assertThat(operators).exists();
+    }
+
+    @Test
+    void refusesARestoredDirectoryThatWasMovedIntoMember() throws Exception {
+        cluster(3);
+        takeOver(1, LIMIT);
+        DatabaseFixture.write(etcd(1).root().resolve("member/member/snap/db"), 1, 2, members);
+
+        assertRefuses(1, "one level too deep");
+    }
+
+    @Test
+    void returnsEtcdsOwnFilesAndCanTakeThemOverAgain() throws Exception {
+        cluster(3);
+        String stamp = etcd(1).stamp();
+        new EtcdSetup(etcd(1).wal().toString(), false).record(etcd(1).root());
+        takeOver(1, LIMIT);
+        new WalFixture(7, 7).nextFile(5).write(etcd(1).wal()); // of an etcd that has started by accident
+        takeOver(1, LIMIT);
+
+        try (ReturnToEtcd member = ReturnToEtcd.open(etcd(1).root())) {
+            assertThat(member.toTakeover().apply().resolve("identity")).exists();
+        }
+
+        assertThat(etcd(1).stamp()).isEqualTo(stamp);
+        takeOver(1, LIMIT);
+        assertThat(revision(1)).isEqualTo(3);
+    }
+
+    @Test
+    void placeholderReturnsUnlessTheWholeDirectoryIsGone() throws Exception {
+        cluster(3);
+        takeOver(1, LIMIT);
+        Path root = etcd(1).root();
+
+        try (Placeholder placeholder = Placeholder.keep(root)) {
+            Files.move(root.resolve("member"), folder.resolve("moved"));
+            await("the placeholder", () -> !Placeholder.isMissing(root));
+            Files.move(root, folder.resolve("all"));
+        }
+
+        assertThat(root).doesNotExist();
     }
 
     @Test

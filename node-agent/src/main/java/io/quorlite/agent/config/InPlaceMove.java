@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.lifecycle;
+package io.quorlite.agent.config;
 
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
@@ -6,7 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +23,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The journal has three lines: the phase, the subdirectory for the old files, and the staging subdirectory (an empty
  * line if there is none).
  */
-final class InPlaceMove {
+public final class InPlaceMove {
     private static final String JOURNAL = ".moving";
     private static final String OLD_OUT = "out";
+    private static final String NODE_OUT = "node-out";
     private static final String NEW_IN = "in";
+
+    /** The names of a node's data and identity, as opposed to its settings, etcd's files and the operator's files. */
+    private static final Pattern NODE_FILES =
+            Pattern.compile("VERSION|identity.*|raft|db|backups|staging|reserve|founding"
+                    + "|removed|peers|cluster-over|upgrade|copy-.*|etcd-command|etcd-takeover|etcd-before-takeover");
 
     /**
      * The names in a data directory that are never moved: {@code lost+found}, the lock file, the journal of the move,
@@ -41,7 +51,7 @@ final class InPlaceMove {
      * the case if renaming the directory would fail, or if its replacement would no longer be on the mounted or
      * symlinked disk.
      */
-    static boolean isNeeded(Path root) throws IOException {
+    public static boolean isNeeded(Path root) throws IOException {
         Path parent = root.getParent();
         return Files.exists(root)
                 && (parent == null
@@ -67,7 +77,7 @@ final class InPlaceMove {
                         .anyMatch(line -> line.split(" ", -1)[MOUNT_POINT_COLUMN].equals(escaped));
     }
 
-    static boolean isInterrupted(Path root) {
+    public static boolean isInterrupted(Path root) {
         return Files.exists(root.resolve(JOURNAL));
     }
 
@@ -78,7 +88,7 @@ final class InPlaceMove {
      * @param aside the subdirectory of {@code root} to create for the old files
      * @param staging the subdirectory of {@code root} with the new files; null to leave {@code root} empty
      */
-    static void run(Path root, Path aside, @Nullable Path staging) throws IOException {
+    public static void run(Path root, Path aside, @Nullable Path staging) throws IOException {
         write(
                 root,
                 OLD_OUT,
@@ -88,27 +98,48 @@ final class InPlaceMove {
     }
 
     /**
+     * Moves only the node's data and identity into a new subdirectory of {@code root}, and returns that subdirectory.
+     * The caller holds the data directory's lock.
+     */
+    public static Path moveNodeAside(Path root) throws IOException {
+        Path aside = unused(root.resolve("old-"));
+        write(root, NODE_OUT, String.valueOf(aside.getFileName()), "");
+        finish(root);
+        return aside;
+    }
+
+    /** Returns a path that does not exist yet: {@code prefix} followed by a timestamp and, if needed, a counter. */
+    public static Path unused(Path prefix) {
+        String name = prefix + LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
+        Path path = Path.of(name);
+        for (int number = 2; Files.exists(path); number++) {
+            path = Path.of(name + "-" + number);
+        }
+        return path;
+    }
+
+    /**
      * Performs the remaining renames of a data directory replacement, as recorded in the journal file in {@code root}.
      * The caller holds the data directory's lock.
      */
-    static void finish(Path root) throws IOException {
+    public static void finish(Path root) throws IOException {
         List<String> journal = Files.readAllLines(root.resolve(JOURNAL));
         if (journal.size() != 3
-                || !List.of(OLD_OUT, NEW_IN).contains(journal.get(0))
+                || !List.of(OLD_OUT, NODE_OUT, NEW_IN).contains(journal.get(0))
                 || !FIXED.matcher(journal.get(1)).matches()
                 || !(journal.get(2).isEmpty() || FIXED.matcher(journal.get(2)).matches())) {
             throw new IOException("cannot finish moving the data in " + root + ", because the journal file " + JOURNAL
                     + " is corrupt; complete the move between its subdirectories by hand, then delete that file");
         }
-        if (journal.get(0).equals(OLD_OUT)) {
+        if (!journal.get(0).equals(NEW_IN)) {
             Path aside = root.resolve(journal.get(1));
             DurableFile.makePrivateDirectory(aside);
-            moveEntries(root, aside);
+            moveEntries(root, aside, journal.get(0).equals(NODE_OUT) ? NODE_FILES.asMatchPredicate() : name -> true);
             write(root, NEW_IN, journal.get(1), journal.get(2));
         }
         Path staging = root.resolve(journal.get(2));
         if (!journal.get(2).isEmpty() && Files.exists(staging)) {
-            moveEntries(staging, root);
+            moveEntries(staging, root, name -> true);
             Files.deleteIfExists(staging.resolve("lock"));
             Files.delete(staging);
         }
@@ -119,9 +150,12 @@ final class InPlaceMove {
         DurableFile.replace(root.resolve(JOURNAL), phase + "\n" + aside + "\n" + staging + "\n");
     }
 
-    private static void moveEntries(Path from, Path to) throws IOException {
+    private static void moveEntries(Path from, Path to, Predicate<String> selected) throws IOException {
         for (Path entry : entries(from)) {
-            Files.move(entry, to.resolve(String.valueOf(entry.getFileName())), StandardCopyOption.ATOMIC_MOVE);
+            String name = String.valueOf(entry.getFileName());
+            if (selected.test(name)) {
+                Files.move(entry, to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            }
         }
         DurableFile.syncDirectory(to);
         DurableFile.syncDirectory(from);

@@ -1,0 +1,215 @@
+package io.quorlite.agent.etcd;
+
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.etcd.ClusterListing.Listed;
+import io.quorlite.agent.etcd.peer.EtcdPeerPort;
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.MemberOrders;
+import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.members.ExpectedMember;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.replication.ReplicationStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a running cluster's membership in line with the {@link Replicas}. While this member is the leader, it gives a
+ * new ID to a replica that has an empty directory, and removes the members that the {@link ScaleDown} selects.
+ */
+final class ReplicaKeeper implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
+
+    /** The time without a response after which a member counts as unreachable. */
+    private static final long SILENT_MILLIS = 3_000;
+
+    private static final long POLL_MILLIS = 1_000;
+    private static final long QUORUM_POLL_MILLIS = 50;
+    private static final int QUORUM_POLLS_PER_CHECK = 200;
+
+    private final Replicas replicas;
+    private final Datastore store;
+    private final EtcdPeerPort port;
+    private final ScaleDown scaleDown = new ScaleDown();
+    private final ReentrantLock changing = new ReentrantLock();
+    private final Thread thread = DaemonThreads.create("replicas", this::run);
+
+    private ReplicaKeeper(Replicas replicas, Datastore store, EtcdPeerPort port) {
+        this.replicas = replicas;
+        this.store = store;
+        this.port = port;
+    }
+
+    static ReplicaKeeper start(Replicas replicas, Datastore store, EtcdPeerPort port) {
+        ReplicaKeeper keeper = new ReplicaKeeper(replicas, store, port);
+        port.routes()
+                .onPost(
+                        JoinResponse.PATH,
+                        request -> keeper.join(request.parameter("ordinal")).reply());
+        keeper.thread.start();
+        return keeper;
+    }
+
+    /**
+     * Blocks until a majority of the declared members are voters. A new cluster begins with one voter, and must not
+     * acknowledge writes that only one volume has.
+     *
+     * @throws AgentException if the cluster has dropped this member meanwhile
+     */
+    void awaitMajority() throws IOException, InterruptedException {
+        for (int poll = 1;
+                voters() <= replicas.count() / 2 && !store.terminated().isDone();
+                poll++) {
+            if (poll % QUORUM_POLLS_PER_CHECK == 0) {
+                LOG.info(
+                        "not serving clients yet: {} of the {} declared members are voters",
+                        voters(),
+                        replicas.count());
+                if (replicas.isDropped(store.status().clusterId(), ownId(), port.client())) {
+                    throw new AgentException(
+                            ExitCode.CONFLICT,
+                            "the cluster no longer expects this member; it joins again at its next start");
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(QUORUM_POLL_MILLIS);
+        }
+    }
+
+    private long voters() {
+        return store.members().stream().filter(member -> !member.learner()).count();
+    }
+
+    private JoinResponse join(String ordinal) throws InterruptedException {
+        if (!ordinal.matches("[0-" + (Replicas.MAX - 1) + "]")) {
+            return JoinResponse.refused("the ordinal must be less than " + Replicas.MAX);
+        }
+        if (!changing.tryLock()) {
+            return JoinResponse.refused("busy with another membership change");
+        }
+        try {
+            return replace(Integer.parseInt(ordinal));
+        } catch (AgentException e) {
+            return JoinResponse.refused(String.valueOf(e.getMessage()));
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Removes whichever member has the replica's address, even one that has not started, and adds a new one. */
+    private JoinResponse replace(int ordinal) throws InterruptedException {
+        ReplicationStatus status = store.status().replication();
+        if (status.leaderId() != 0 && !status.isLeader()) {
+            return JoinResponse.refused("not the leader");
+        }
+        ClusterListing listing = ClusterListing.of(store);
+        if (!status.isLeader() || !listing.current()) {
+            return JoinResponse.refused(
+                    "has data, but no quorum; if a quorum of the volumes is lost, see docs/container.md");
+        }
+        PeerAddress address = replicas.address(ordinal);
+        for (Listed old : listing.members()) {
+            if (old.address().equals(address.toString())) {
+                if (responds(old.id())) {
+                    return JoinResponse.refused(
+                            "the member " + Long.toHexString(old.id()) + " at " + address + " still responds");
+                }
+                remove(old, "it has returned with an empty directory");
+            }
+        }
+        ExpectedMember added = MemberOrders.newcomer(address, false);
+        require(store.memberOrders().add(added), "adding " + address);
+        LOG.info("added {} as member {}", replicas.name(ordinal), Long.toHexString(added.id()));
+        return new JoinResponse(new DatastoreConfig.Invitation(listing.clusterId(), added.id()), 0, "");
+    }
+
+    /** A new leader has not heard from any member yet, so this method also sends a request. */
+    private boolean responds(long memberId) {
+        return isReachable(memberId)
+                || store.membership()
+                        .statusOf(memberId)
+                        .handle((status, failure) -> failure == null)
+                        .join();
+    }
+
+    private boolean isReachable(long memberId) {
+        return memberId == ownId()
+                || store.membership().progress().stream()
+                        .anyMatch(each -> each.memberId() == memberId && each.silentMillis() < SILENT_MILLIS);
+    }
+
+    private long ownId() {
+        return store.recentReplication().memberId();
+    }
+
+    private void remove(Listed member, String reason) throws InterruptedException {
+        require(store.memberOrders().remove(member.id()), "removing " + member.address());
+        LOG.info("removed the member {} at {}, because {}", Long.toHexString(member.id()), member.address(), reason);
+    }
+
+    private static void require(CompletableFuture<MemberOutcome> change, String what) throws InterruptedException {
+        MemberOutcome outcome = DatastoreWaits.awaitResult(change, what);
+        if (outcome != MemberOutcome.DONE) {
+            throw new AgentException(ExitCode.CONFLICT, what + " was rejected as " + outcome);
+        }
+    }
+
+    private void run() {
+        String reported = "";
+        try {
+            while (!store.terminated().isDone()) {
+                try {
+                    removeSurplus();
+                    reported = "";
+                } catch (IOException | RuntimeException e) {
+                    String problem = ErrorTranslator.describe(e);
+                    if (!problem.equals(reported)) {
+                        LOG.warn("cannot apply --quorlite-replicas, and will retry: {}", problem);
+                    }
+                    reported = problem;
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        } catch (InterruptedException closed) {
+            LOG.debug("this member is stopping", closed);
+        }
+    }
+
+    private void removeSurplus() throws IOException, InterruptedException {
+        int count = replicas.count();
+        List<String> beyond = IntStream.range(count, Replicas.MAX)
+                .mapToObj(each -> replicas.address(each).toString())
+                .toList();
+        Map<Long, Listed> surplus = ClusterListing.known(store).stream()
+                .filter(member -> beyond.contains(member.address()))
+                .collect(Collectors.toMap(Listed::id, member -> member));
+        boolean leads = store.recentReplication().isLeader();
+        for (long id :
+                scaleDown.due(count, surplus.keySet(), member -> leads && !isReachable(member), System.nanoTime())) {
+            changing.lockInterruptibly();
+            try {
+                remove(Objects.requireNonNull(surplus.get(id)), "only " + count + " replicas are declared");
+            } finally {
+                changing.unlock();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        port.routes().remove(JoinResponse.PATH);
+        thread.interrupt();
+    }
+}

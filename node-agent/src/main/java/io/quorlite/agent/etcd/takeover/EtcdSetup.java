@@ -1,0 +1,47 @@
+package io.quorlite.agent.etcd.takeover;
+
+import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.http.Json;
+import io.quorlite.internal.storage.files.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of the {@code etcd} command line that {@link ReturnToEtcd} needs. Each start records them as JSON in the
+ * file {@code etcd-flags}.
+ *
+ * @param walDirectory the absolute path of {@code --wal-dir}; empty for the default
+ */
+public record EtcdSetup(String walDirectory, boolean peersUseTls) {
+    private static final Logger log = LoggerFactory.getLogger(EtcdSetup.class);
+    private static final String FILE = "etcd-flags";
+
+    /** Returns the setup of the latest start in {@code root}, or empty if that start was by release 0.3. */
+    static Optional<EtcdSetup> recorded(Path root) throws IOException {
+        Path file = root.resolve(FILE);
+        return Files.exists(file) ? Optional.of(Json.read(Files.readString(file), EtcdSetup.class)) : Optional.empty();
+    }
+
+    void record(Path root) {
+        Path file = root.resolve(FILE);
+        byte[] json = (Json.write(this) + "\n").getBytes(StandardCharsets.UTF_8);
+        try {
+            if (Files.notExists(file) || !Arrays.equals(Files.readAllBytes(file), json)) {
+                DurableFile.replace(file, json);
+            }
+        } catch (IOException e) { // a member must start on a full disk
+            log.warn(
+                    "cannot write {}, which 'node-agent recover to-etcd' needs: {}", file, ErrorTranslator.describe(e));
+        }
+    }
+
+    EtcdDirectory directory(Path root) {
+        return new EtcdDirectory(root, walDirectory.isEmpty() ? root.resolve("member/wal") : Path.of(walDirectory));
+    }
+}
