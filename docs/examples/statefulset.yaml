@@ -27,7 +27,7 @@ metadata:
   name: quorlite
 spec:
   serviceName: quorlite-peers
-  replicas: 3 # must match --initial-cluster; changing it does not change the membership
+  replicas: 3 # change it together with --quorlite-replicas
   podManagementPolicy: Parallel # one node alone has no quorum, so it would never become ready
   selector:
     matchLabels: {app.kubernetes.io/name: quorlite}
@@ -65,7 +65,7 @@ spec:
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --advertise-client-urls=http://$(POD_NAME).quorlite-peers:2379
             - --initial-advertise-peer-urls=http://$(POD_NAME).quorlite-peers:2380
-            - --initial-cluster=quorlite-0=http://quorlite-0.quorlite-peers:2380,quorlite-1=http://quorlite-1.quorlite-peers:2380,quorlite-2=http://quorlite-2.quorlite-peers:2380
+            - --quorlite-replicas=3
           env:
             - name: POD_NAME
               valueFrom:

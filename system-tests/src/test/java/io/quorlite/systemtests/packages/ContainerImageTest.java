@@ -77,7 +77,17 @@ class ContainerImageTest {
                     run(isolation, image, volume, "node-agent", "kv", "get", "greeting", "--data-dir", ".");
             assertThat(read.out()).isEqualTo("hello");
 
+            CommandResult tools = run(
+                    isolation,
+                    image,
+                    volume,
+                    "sh",
+                    "-c",
+                    "etcdutl version && etcdctl --endpoints=" + clientUrl + " get greeting");
+            assertThat(tools.out()).contains("etcdutl version", "hello");
+
             ProcessHandle jvm = node.firstProcess();
+            assertThat(Path.of("/proc/" + jvm.pid() + "/comm")).hasContent("etcd");
             assertThat(Files.readString(Path.of("/proc/" + jvm.pid() + "/cmdline")))
                     .startsWith("/opt/quorlite/runtime/bin/java\0")
                     .contains("\0-Xmx192m\0"); // half of 512 MiB less 128 MiB
@@ -182,6 +192,7 @@ class ContainerImageTest {
             assertThat(root.resolve("usr/share/doc/" + name + "/copyright")).isNotEmptyFile();
         }
         assertThat(root.resolve("usr/share/common-licenses/GPL-3")).isNotEmptyFile();
+        assertThat(root.resolve("usr/share/doc/etcd-client/copyright")).isNotEmptyFile();
         assertThat(root.resolve("opt/quorlite/copyright")).isNotEmptyFile();
     }
 

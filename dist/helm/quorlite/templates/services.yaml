@@ -1,0 +1,61 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-peers
+  labels:
+    {{- include "quorlite.selector" . | nindent 4 }}
+    app.kubernetes.io/component: peers
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # the members must find each other before any of them is ready
+  selector: {{- include "quorlite.selector" . | nindent 4 }}
+  ports:
+    - {name: client, port: 2379}
+    - {name: peer, port: 2380}
+    - {name: metrics, port: 2381}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "quorlite.selector" . | nindent 4 }}
+spec:
+  selector: {{- include "quorlite.selector" . | nindent 4 }}
+  ports:
+    - {name: client, port: 2379}
+{{- if .Values.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "quorlite.selector" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "quorlite.selector" . | nindent 6 }}
+  ingress:
+    - ports: [{port: 2379}, {port: 2381}]
+    - ports: [{port: 2380}]
+      from:
+        - podSelector:
+            matchLabels: {{- include "quorlite.selector" . | nindent 14 }}
+{{- end }}
+{{- if .Values.serviceMonitor.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ .Release.Name }}
+  labels:
+    {{- include "quorlite.selector" . | nindent 4 }}
+    {{- with .Values.serviceMonitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "quorlite.selector" . | nindent 6 }}
+      app.kubernetes.io/component: peers
+  endpoints:
+    - port: metrics
+      relabelings:
+        - {targetLabel: job, replacement: {{ printf "etcd-%s" .Release.Name | quote }}} # the alert rules select jobs with etcd in their name
+{{- end }}

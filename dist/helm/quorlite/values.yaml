@@ -1,0 +1,53 @@
+# See docs/container.md.
+
+# The number of members, 1 to 7. Change it with helm upgrade, not with kubectl scale.
+replicas: 3
+
+image:
+  repository: localhost/quorlite
+  tag: "" # the chart's appVersion by default
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+storage:
+  size: 20Gi
+  className: "" # the cluster's default
+
+# The memory limit determines the heap: 1Gi gives 448 MiB.
+resources:
+  requests: {cpu: 250m, memory: 1Gi}
+  limits: {memory: 1Gi}
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt. Peers and clients then need a certificate of that CA. Choose this at installation.
+  secretName: ""
+
+# preferred or required: whether two members may share a value of the topology key if there is no other place.
+antiAffinity: preferred
+topologyKey: kubernetes.io/hostname
+nodeSelector: {}
+tolerations: []
+
+disruptionBudget:
+  enabled: true
+
+# Admits only the members to the peer port.
+networkPolicy:
+  enabled: true
+
+# Needs the Prometheus operator.
+serviceMonitor:
+  enabled: false
+  labels: {}
+
+backup:
+  target: "" # s3://BUCKET/PREFIX turns the continuous backup on
+  endpoint: "" # the URL of an S3-compatible server; Amazon S3 by default
+  region: ""
+  retention: 7d
+  credentialsSecret: "" # a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+  passphraseSecret: "" # a Secret whose key passphrase encrypts the backup
+
+clusterDomain: cluster.local
+extraArgs: [] # flags of the etcd command
+extraEnv: []
