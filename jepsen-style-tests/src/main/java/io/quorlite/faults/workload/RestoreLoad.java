@@ -30,6 +30,10 @@ final class RestoreLoad implements Load {
 
     private static final int KEYS_PER_TXN = 50;
     private static final long REVISIONS_PER_RESTORE = 10_000_000;
+
+    /** An import after the first restore raises the revision by a billion, and later restores must continue above that. */
+    private static final long REVISIONS_OF_IMPORT = 2_000_000_000;
+
     private static final int OUTCOME_UNKNOWN = 8;
     private static final int FINAL_ROUNDS_MAX = 10;
 
@@ -124,7 +128,8 @@ final class RestoreLoad implements Load {
 
     private boolean restore(Worker worker, Watches watching, String backup, long backupRevision, int keys)
             throws InterruptedException {
-        long revision = ++restores * REVISIONS_PER_RESTORE;
+        restores++;
+        long revision = restoredRevision();
         worker.begin(new WorkloadRequest.Restore(revision, keys));
         CommandResult done = cluster.command(
                 worker.node(),
@@ -148,8 +153,12 @@ final class RestoreLoad implements Load {
         return done.exitCode() == 0;
     }
 
+    private long restoredRevision() {
+        return restores * REVISIONS_PER_RESTORE + (restores > 1 ? REVISIONS_OF_IMPORT : 0);
+    }
+
     private void importKeys(Worker worker, Watches watching) throws InterruptedException {
-        worker.begin(new WorkloadRequest.Import(restores * REVISIONS_PER_RESTORE, KEYS));
+        worker.begin(new WorkloadRequest.Import(restoredRevision(), KEYS));
         CommandResult done = cluster.command(worker.node(), List.of("import", "--from", file("etcd.db"), "--yes"));
         if (done.exitCode() != 0) {
             worker.markUnknown(done.all()); // some keys may have been copied

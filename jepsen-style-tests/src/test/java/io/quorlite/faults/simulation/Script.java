@@ -36,8 +36,11 @@ public final class Script {
     }
 
     public Script fail(int process) {
-        lines.add(new HistoryLine.Completed(
-                now(), process, CallOutcome.FAIL, null, new Failure(Failure.Kind.REFUSED, "no leader")));
+        return fail(process, new Failure(Failure.Kind.REFUSED, "no leader"));
+    }
+
+    public Script fail(int process, Failure failure) {
+        lines.add(new HistoryLine.Completed(now(), process, CallOutcome.FAIL, null, failure));
         return this;
     }
 

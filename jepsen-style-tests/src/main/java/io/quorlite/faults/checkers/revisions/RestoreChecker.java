@@ -139,11 +139,23 @@ public final class RestoreChecker implements Checker {
         private void checkRejection(Operation operation, long floor) {
             if (operation.request() instanceof StoreRequest.Range range && range.revision() > 0) {
                 boolean replaced = operation.failedWith(Failure.Kind.COMPACTED)
-                        && range.revision() < lastEpoch(restore -> restore.callIndex() < operation.returnIndex());
+                        && (range.revision() < lastEpoch(restore -> restore.callIndex() < operation.returnIndex())
+                                || isCompactedByImport(operation, range.revision()));
                 if (!replaced && !compactions.mayReject(operation, range.revision(), floor)) {
                     findings.add("an available revision was rejected as compacted or in the future: " + operation);
                 }
             }
+        }
+
+        /** An import compacts its own history. Clients write only afterwards, unless its outcome is unknown. */
+        private boolean isCompactedByImport(Operation read, long revision) {
+            Operation imported = imports.get(epochOf(revision));
+            return imported != null
+                    && imported.callIndex() < read.returnIndex()
+                    && (!imported.isOk()
+                            || acknowledged
+                                    .subMap(epochOf(revision), true, revision, true)
+                                    .isEmpty());
         }
 
         private void checkWritten(Operation read, long at, List<RecordedKeyValue> kvs) {

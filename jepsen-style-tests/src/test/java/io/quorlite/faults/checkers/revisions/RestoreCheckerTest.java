@@ -3,6 +3,7 @@ package io.quorlite.faults.checkers.revisions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.checkers.Verdict;
+import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.RecordedEvent;
@@ -117,5 +118,19 @@ class RestoreCheckerTest {
     void findsGapInWatch() {
         assertFinds(
                 verdictWithWatch(RESTORED, IMPORTED, kv("data/1", RESTORED + 3)), "missed the write of written/new");
+    }
+
+    @Test
+    void importMayCompactOnlyItsOwnRevisions() {
+        rejectAsCompacted(IMPORTED.modRevision());
+        assertThat(verdict().findings()).isEmpty();
+
+        rejectAsCompacted(NEW.modRevision());
+        assertFinds(verdict(), "rejected as compacted");
+    }
+
+    private void rejectAsCompacted(long revision) {
+        int read = script.begin(new StoreRequest.Range(RecordedRange.ALL, revision, 0, false, false));
+        script.fail(read, new Failure(Failure.Kind.COMPACTED, ""));
     }
 }

@@ -56,7 +56,7 @@ public final class Placeholder implements AutoCloseable {
         return Files.notExists(root.resolve(FILE));
     }
 
-    /** Logs that the node's data is intact, for an operator who deleted {@code member} to wipe that data. */
+    /** Logs that the node's data is intact, in case {@code member} was deleted to wipe that data. */
     public static void warnOfDeletion(Path root) {
         log.warn(
                 "{} was deleted or moved, but Quorlite's data is not in there and is kept. To wipe this member, stop it"
