@@ -1,5 +1,7 @@
 package io.quorlite.agent.join;
 
+import java.util.function.Supplier;
+
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.replication.Member;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * cluster if the learner does not respond. Thread-safe.
  */
 public final class MemoryMembers implements ClusterMembers {
+    private volatile Supplier<CompletableFuture<byte[]>> published = () -> CompletableFuture.completedFuture(new byte[0]);
     private final List<Member> members = new ArrayList<>();
     private final Map<Long, Long> silentMillis = new HashMap<>();
     private final Deque<DatastoreException> failures = new ArrayDeque<>();
@@ -75,5 +78,15 @@ public final class MemoryMembers implements ClusterMembers {
     @Override
     public CompletableFuture<Void> demote(long memberId) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void publishStatus(Supplier<CompletableFuture<byte[]>> status) {
+        published = status;
+    }
+
+    /** Requests the status that this member has published, as a peer would. */
+    public CompletableFuture<byte[]> publishedStatus() {
+        return published.get();
     }
 }

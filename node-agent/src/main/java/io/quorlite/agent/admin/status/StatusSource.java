@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -79,9 +80,16 @@ public final class StatusSource implements AutoCloseable {
     public StatusSource(LocalNode node, @Nullable PeerQuery peerQuery) {
         this.node = node;
         this.peerQuery = peerQuery;
-        node.members()
-                .publishStatus(() -> CompletableFuture.supplyAsync(
-                        () -> Json.write(local()).getBytes(StandardCharsets.UTF_8), responder));
+        node.members().publishStatus(this::forPeer);
+    }
+
+    /** Collects this node's status for a peer, whose request may arrive while the node stops. Does not block. */
+    private CompletableFuture<byte[]> forPeer() {
+        try {
+            return CompletableFuture.supplyAsync(() -> Json.write(local()).getBytes(StandardCharsets.UTF_8), responder);
+        } catch (RejectedExecutionException closed) {
+            return CompletableFuture.failedFuture(new IOException("the node is stopping"));
+        }
     }
 
     /** Returns this node's own status. Blocks for at most a second. */

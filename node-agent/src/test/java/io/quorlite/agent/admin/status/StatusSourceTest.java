@@ -63,6 +63,17 @@ class StatusSourceTest {
         }
     }
 
+    /** The store closes later, and still passes its peers' requests on. */
+    @Test
+    void failsAPeersRequestAfterItHasClosed() throws Exception {
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder))) {
+            LocalNode node = node(store, "127.0.0.1:1");
+            new StatusSource(node).close();
+
+            assertThat(((MemoryMembers) node.members()).publishedStatus()).isCompletedExceptionally();
+        }
+    }
+
     private static void drop(Socket call) {
         try {
             call.getOutputStream().write(0);
