@@ -1,7 +1,5 @@
 package io.quorlite.agent.join;
 
-import java.util.function.Supplier;
-
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.replication.Member;
@@ -14,13 +12,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * An in-memory membership whose changes commit immediately. Adding a learner can be made to fail, as it does in a real
  * cluster if the learner does not respond. Thread-safe.
  */
 public final class MemoryMembers implements ClusterMembers {
-    private volatile Supplier<CompletableFuture<byte[]>> published = () -> CompletableFuture.completedFuture(new byte[0]);
+    private volatile Supplier<CompletableFuture<byte[]>> published =
+            () -> CompletableFuture.completedFuture(new byte[0]);
     private final List<Member> members = new ArrayList<>();
     private final Map<Long, Long> silentMillis = new HashMap<>();
     private final Deque<DatastoreException> failures = new ArrayDeque<>();
