@@ -22,11 +22,14 @@ final class FileReader {
 
     private FileReader() {}
 
-    /** Copies a SQLite file into {@code directory}, and returns a connection to the copy. */
-    static Connection copy(Path file, ImportDirectory directory) throws SQLException, IOException {
+    /** Returns the most bytes that a copy of a SQLite file takes. */
+    static long copyBytes(Path file) throws IOException {
         // The length is 0 if the WAL does not exist.
-        Path target =
-                directory.newFile(file, Files.size(file) + walOf(file).toFile().length());
+        return Files.size(file) + walOf(file).toFile().length();
+    }
+
+    /** Copies a SQLite file into the empty file {@code target}, and returns a connection to the copy. */
+    static Connection copy(Path file, Path target) throws SQLException, IOException {
         if (!hasWal(file)) {
             // If the file is in WAL mode, no process has it open here. Open it as immutable, because SQLite would
             // otherwise leave -wal and -shm files behind.

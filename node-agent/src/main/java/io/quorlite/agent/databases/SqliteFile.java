@@ -1,5 +1,6 @@
 package io.quorlite.agent.databases;
 
+import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.shell.Names;
@@ -51,7 +52,9 @@ public final class SqliteFile implements AutoCloseable {
     private static final int UNKNOWN_FUNCTIONS_MAX = 100;
 
     private final Path file;
-    private final ImportDirectory directory;
+    private final Path temp;
+    private final LongPredicate hasTempSpace;
+    private final TemporaryDirectory directory;
     private final Connection connection;
 
     /**
@@ -61,10 +64,17 @@ public final class SqliteFile implements AutoCloseable {
      */
     record Schema(List<SourceTable> tables, List<String> indexes, List<String> others) {}
 
-    private SqliteFile(Path file, ImportDirectory directory, Connection connection) {
+    private SqliteFile(Path file, Path temp, LongPredicate hasTempSpace) throws SQLException, IOException {
         this.file = file;
-        this.directory = directory;
-        this.connection = connection;
+        this.temp = temp;
+        this.hasTempSpace = hasTempSpace;
+        this.directory = TemporaryDirectory.in(temp);
+        try {
+            this.connection = FileReader.copy(file, newCopy(FileReader.copyBytes(file)));
+        } catch (SQLException | IOException | RuntimeException e) {
+            deleteCopies();
+            throw e;
+        }
     }
 
     /**
@@ -88,11 +98,10 @@ public final class SqliteFile implements AutoCloseable {
             throw new AgentException(
                     ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
-        ImportDirectory directory = new ImportDirectory(temp, hasTempSpace);
         SqliteFile opened = null;
         boolean verified = false;
         try {
-            opened = new SqliteFile(file, directory, FileReader.copy(file, directory));
+            opened = new SqliteFile(file, temp, hasTempSpace);
             opened.requireIntact();
             if (checksForeignKeys) {
                 opened.requireForeignKeys();
@@ -108,9 +117,32 @@ public final class SqliteFile implements AutoCloseable {
         } finally {
             if (opened != null && !verified) {
                 opened.close();
-            } else if (!verified) {
-                directory.close();
             }
+        }
+    }
+
+    /**
+     * Creates an empty temporary file for a copy of the database.
+     *
+     * @throws AgentException if the disk has no space for {@code bytes} bytes
+     */
+    private Path newCopy(long bytes) throws IOException {
+        if (!hasTempSpace.test(bytes)) {
+            throw new AgentException(
+                    ExitCode.NO_SPACE,
+                    "NO_ROOM",
+                    "Not enough free disk space in " + temp + " for a temporary copy of " + file + " (" + bytes
+                            + " bytes). An import makes up to two copies.",
+                    "Set SQLITE_TMPDIR to a directory with more free space.");
+        }
+        return Files.createTempFile(directory.path(), "", ".db");
+    }
+
+    private void deleteCopies() {
+        try {
+            directory.close();
+        } catch (IOException e) {
+            // The next command that creates a temporary directory retries the deletion.
         }
     }
 
@@ -163,7 +195,7 @@ public final class SqliteFile implements AutoCloseable {
     /** Writes a compacted copy in the page format of cluster databases, and returns its path. The copy is deleted by {@link #close}. */
     Path compact() throws SQLException, IOException {
         long usedPages = number("PRAGMA page_count") - number("PRAGMA freelist_count");
-        Path compacted = directory.newFile(file, usedPages * number("PRAGMA page_size"));
+        Path compacted = newCopy(usedPages * number("PRAGMA page_size"));
         execute("DROP TABLE IF EXISTS " + INTERNAL_TABLE);
         execute("PRAGMA page_size = " + DatabasePages.BYTES);
         execute("PRAGMA auto_vacuum = INCREMENTAL");
@@ -338,7 +370,7 @@ public final class SqliteFile implements AutoCloseable {
         } catch (SQLException e) {
             // Ignored: the copy is about to be deleted, so a failed close loses nothing.
         } finally {
-            directory.close();
+            deleteCopies();
         }
     }
 }

@@ -116,7 +116,7 @@ class BackupRestoredTest {
                 cluster.folder().resolve(directories(cluster, "n1.old-").get(0)))) {
             assertThat(files)
                     .as("plaintext in the old directory")
-                    .noneMatch(file -> file.toString().contains("decrypted-"));
+                    .noneMatch(file -> file.toString().contains("node-agent-tmp-"));
         }
         n1.forgetChannel();
         assertThat(n1.stored()).isEqualTo(stored);

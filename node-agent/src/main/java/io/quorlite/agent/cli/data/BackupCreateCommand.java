@@ -16,6 +16,7 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.DatabaseStatus;
@@ -40,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -159,22 +161,18 @@ final class BackupCreateCommand extends AgentCommand {
                 "Directory " + file + " does not exist. Create it, or specify another path.");
         Path target = NewFile.at(Path.of(file), name);
         ProgressLines progress = new ProgressLines(this);
-        Path unfinished = BackupFiles.temporaryPath(
-                packing.isPlain() ? target : target.resolveSibling(target.getFileName() + ".plain"));
-        // these remove the partial backup if the command is interrupted
-        unfinished.toFile().deleteOnExit();
-        BackupFiles.temporaryPath(target).toFile().deleteOnExit();
-        try {
-            VerifiedFile verified = fetch(node, unfinished, progress);
-            if (packing.isPlain()) {
-                DurableFile.rename(unfinished, target);
-            } else {
-                pack(unfinished, target, packing, progress);
+        // beside the destination, so that the complete backup can be renamed
+        try (TemporaryDirectory temporary = TemporaryDirectory.in(Objects.requireNonNull(target.getParent()))) {
+            Path plain = temporary.path().resolve("plain");
+            VerifiedFile verified = fetch(node, plain, progress);
+            Path stored = packing.isPlain() ? plain : temporary.path().resolve("packed");
+            if (!packing.isPlain()) {
+                pack(plain, stored, packing, progress);
             }
+            BackupFiles.requireNew(target);
+            DurableFile.rename(stored, target);
             String step = passphraseFile != null ? "encrypted" : compress ? "compressed" : "verified";
             report(node, progress, verified, step, target.toString(), Files.size(target));
-        } finally {
-            Files.deleteIfExists(unfinished);
         }
     }
 
@@ -184,7 +182,7 @@ final class BackupCreateCommand extends AgentCommand {
         String name = named ? given.name() : generatedName;
         ProgressLines progress = new ProgressLines(this);
         try (BackupCatalog catalog = BackupCommand.catalog(this, (named ? given.parent() : given).toString(), s3);
-                PrivateDirectory temporary = PrivateDirectory.create("backup-")) {
+                TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
             String url = catalog.target().location(name);
             if (catalog.target().find(name).isPresent()) { // also finds wrong credentials before the node does any work
                 throw new AgentException(
@@ -227,7 +225,7 @@ final class BackupCreateCommand extends AgentCommand {
         if (packing.isPlain()) {
             bytes = download(node, out, progress);
         } else {
-            try (PrivateDirectory temporary = PrivateDirectory.create("backup-")) {
+            try (TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
                 Path plain = temporary.path().resolve("plain");
                 Path packed = temporary.path().resolve("packed");
                 var unused = fetch(node, plain, progress);

@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.backup.format.PackedBackup;
 import io.quorlite.agent.backup.format.SnapshotArchive;
+import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
@@ -10,10 +11,8 @@ import io.quorlite.internal.backup.BareEtcdDatabase;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
-import io.quorlite.internal.support.FileTrees;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -33,9 +32,7 @@ final class DecryptedFile implements AutoCloseable {
     private boolean bareEtcdDatabase;
     private Closeable origin = () -> {};
 
-    // both null while the user's own file is used, and after close
-    private @Nullable Path temporaryDirectory;
-    private @Nullable Thread deletionAtExit;
+    private @Nullable TemporaryDirectory directory; // null while the user's own file is used
 
     private DecryptedFile(Path file) {
         this.file = file;
@@ -95,10 +92,10 @@ final class DecryptedFile implements AutoCloseable {
      *
      * @param clusterCa the exported CA that belongs to the backup, or null
      */
-    static DecryptedFile temporary(Path directory, Path file, byte @Nullable [] clusterCa) {
+    static DecryptedFile temporary(TemporaryDirectory directory, Path file, byte @Nullable [] clusterCa) {
         DecryptedFile rebuilt = new DecryptedFile(file);
         rebuilt.clusterCa = clusterCa;
-        rebuilt.own(directory);
+        rebuilt.directory = directory;
         return rebuilt;
     }
 
@@ -153,40 +150,24 @@ final class DecryptedFile implements AutoCloseable {
     }
 
     private Path temporaryFile(String name) throws IOException {
-        Path directory = temporaryDirectory;
         if (directory == null) {
-            directory = Files.createTempDirectory(temporaryParent(file), "decrypted-");
-            own(directory);
+            directory = TemporaryDirectory.in(temporaryParent(file));
         }
-        return directory.resolve(name);
+        return directory.path().resolve(name);
     }
 
     private static Path temporaryParent(Path file) {
         Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
         // backups are often on read-only media
-        return Files.isWritable(parent) ? parent : Path.of(System.getProperty("java.io.tmpdir"));
+        return Files.isWritable(parent) ? parent : TemporaryDirectory.defaultParent();
     }
 
     /** Switches to the result of a conversion, and deletes the conversion's input unless that is the user's file. */
     private void continueWith(Path converted) throws IOException {
-        if (temporaryDirectory != null && file.startsWith(temporaryDirectory)) {
+        if (directory != null && file.startsWith(directory.path())) {
             Files.delete(file);
         }
         file = converted;
-    }
-
-    private void own(Path directory) {
-        temporaryDirectory = directory;
-        deletionAtExit = new Thread(
-                () -> {
-                    try {
-                        FileTrees.delete(directory);
-                    } catch (IOException | UncheckedIOException e) {
-                        // The process is exiting, and can only leave the owner-only directory behind.
-                    }
-                },
-                "delete-decrypted");
-        Runtime.getRuntime().addShutdownHook(deletionAtExit);
     }
 
     /** Takes ownership of the temporary place that the backup came from, such as a download, and returns this object. */
@@ -213,21 +194,9 @@ final class DecryptedFile implements AutoCloseable {
     public void close() throws IOException {
         try (Closeable unused = origin) {
             origin = () -> {};
-            deleteTemporaryFiles();
+            if (directory != null) {
+ directory.close();
+ }
         }
-    }
-
-    private void deleteTemporaryFiles() throws IOException {
-        if (temporaryDirectory == null) {
-            return;
-        }
-        FileTrees.delete(temporaryDirectory);
-        temporaryDirectory = null;
-        try {
-            Runtime.getRuntime().removeShutdownHook(Objects.requireNonNull(deletionAtExit));
-        } catch (IllegalStateException exiting) {
-            // The hook is already running.
-        }
-        deletionAtExit = null;
     }
 }

@@ -9,6 +9,7 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.internal.backup.BackupFiles;
@@ -26,10 +27,10 @@ import java.util.Optional;
 final class DownloadedBackup implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
 
-    private final PrivateDirectory directory;
+    private final TemporaryDirectory directory;
     private final Path file;
 
-    private DownloadedBackup(PrivateDirectory directory, Path file) {
+    private DownloadedBackup(TemporaryDirectory directory, Path file) {
         this.directory = directory;
         this.file = file;
     }
@@ -56,10 +57,18 @@ final class DownloadedBackup implements AutoCloseable {
 
     /** Downloads an object of an open target. */
     static DownloadedBackup of(AgentCommand command, BackupTarget target, StoredObject object) throws IOException {
-        PrivateDirectory directory = PrivateDirectory.create("downloaded-");
+        TemporaryDirectory directory = TemporaryDirectory.in(TemporaryDirectory.defaultParent());
         boolean succeeded = false;
         try {
-            directory.requireSpace(object.bytes(), "download " + target.location(object.name()));
+            long free = Files.getFileStore(directory.path()).getUsableSpace();
+            if (free < object.bytes()) {
+                throw new AgentException(
+                        ExitCode.NO_SPACE,
+                        "NO_SPACE",
+                        "Cannot download " + target.location(object.name()) + ": it needs " + Sizes.format(object.bytes())
+                                + " in " + TemporaryDirectory.defaultParent() + ", which has " + Sizes.format(free) + " free.",
+                        "Set TMPDIR to a directory with more space.");
+            }
             Path file = directory
                     .path()
                     .resolve(object.name().substring(object.name().lastIndexOf('/') + 1));

@@ -4,6 +4,7 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.KeyText;
@@ -162,7 +163,7 @@ final class KeySources {
     private static FileKeys throughCopy(Copy copy, String prefix) throws IOException {
         ScratchSpace scratchSpace = ScratchSpace.ofSqlite(System.getenv());
         scratchSpace.require();
-        try (CopyDirectory directory = CopyDirectory.in(scratchSpace.directory())) {
+        try (TemporaryDirectory directory = TemporaryDirectory.in(scratchSpace.directory())) {
             return FileKeys.open(copy.into(directory.path()), KeyText.parse(prefix));
         }
     }

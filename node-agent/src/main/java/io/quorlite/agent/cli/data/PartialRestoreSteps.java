@@ -8,6 +8,7 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.config.Key;
+import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.databases.SqliteFile;
 import io.quorlite.agent.databases.Transfer;
 import io.quorlite.agent.error.AgentException;
@@ -99,7 +100,7 @@ final class PartialRestoreSteps {
         progress.done("backup is whole", "backup verified", backup.content());
         result.put("backupRevision", backup.revision());
         for (String name : options.databases) {
-            try (CopyDirectory directory = CopyDirectory.in(scratch.directory())) {
+            try (TemporaryDirectory directory = TemporaryDirectory.in(scratch.directory())) {
                 databases.addFromBackup(
                         file, name, Objects.requireNonNullElse(options.newName, name), directory.path());
             }

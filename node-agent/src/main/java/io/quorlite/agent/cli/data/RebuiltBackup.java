@@ -8,6 +8,7 @@ import io.quorlite.agent.backup.targets.BackupTarget;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.kvsql.ScratchSpace;
@@ -42,7 +43,7 @@ final class RebuiltBackup implements Recovery.Listener {
 
     DecryptedFile at(RecoveryPoint point) throws IOException {
         Path parent = ScratchSpace.ofSqlite(System.getenv()).directory();
-        CopyDirectory directory = CopyDirectory.in(parent);
+        TemporaryDirectory directory = TemporaryDirectory.in(parent);
         boolean rebuilt = false;
         try {
             Path file = directory.path().resolve("backup.db");
@@ -51,8 +52,7 @@ final class RebuiltBackup implements Recovery.Listener {
                     "changes replayed",
                     "up to " + RecoveryTime.format(result.millis())
                             + (result.isEnd() ? ", the last change in the backup" : ""));
-            DecryptedFile opened = DecryptedFile.temporary(directory.path(), file, recovery.clusterCa())
-                    .closing(directory::close);
+            DecryptedFile opened = DecryptedFile.temporary(directory, file, recovery.clusterCa());
             rebuilt = true;
             return opened;
         } catch (InsufficientSpaceException e) {

@@ -3,6 +3,7 @@ package io.quorlite.agent.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
+import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.Passphrase;
@@ -93,15 +94,15 @@ class DecryptedFileTest {
 
     @Test
     void closingATemporaryBackupDeletesItsTree() throws Exception {
-        Path directory = folder.resolve("rebuilt");
+        TemporaryDirectory directory = TemporaryDirectory.in(folder);
         Path file = Files.createFile(
-                Files.createDirectories(directory.resolve("sql")).resolve("backup.db"));
+                Files.createDirectories(directory.path().resolve("sql")).resolve("backup.db"));
 
         try (DecryptedFile rebuilt = DecryptedFile.temporary(directory, file, new byte[] {1})) {
             assertThat(rebuilt.file()).isEqualTo(file);
             assertThat(rebuilt.clusterCa()).containsExactly(1);
         }
 
-        assertThat(directory).doesNotExist();
+        assertThat(folder).isEmptyDirectory();
     }
 }
