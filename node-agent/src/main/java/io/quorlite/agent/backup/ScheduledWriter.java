@@ -1,12 +1,9 @@
 package io.quorlite.agent.backup;
 
-import io.quorlite.agent.backup.format.PackedBackup;
 import io.quorlite.agent.backup.format.Packing;
 import io.quorlite.agent.error.ErrorTranslator;
-import io.quorlite.backup.BackupFile;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
-import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,50 +52,33 @@ final class ScheduledWriter {
         } catch (IOException e) { // for example without the permission to list uploads
             LOG.warn("cannot delete the remains of earlier backups: {}", ErrorTranslator.describe(e));
         }
+        BackupWriter writer = new BackupWriter(
+                this::backUp, packing, () -> Throttle.whileWriting(store::revision), (phase, text, done, total) -> {});
         Path file = catalog.file(name);
-        if (file != null && packing.isPlain()) {
-            return new Written(name, writeAndVerify(file), Files.size(file));
+        if (file != null) {
+            return new Written(name, writer.write(staging, file).revision(), Files.size(file));
         }
-        Path plain = staging.resolve("backup-to-pack");
         Path packed = staging.resolve("backup-to-upload");
         try {
-            Files.deleteIfExists(plain);
             Files.deleteIfExists(packed);
-            long revision = writeAndVerify(plain);
-            PackedBackup.write(plain, file == null ? packed : file, packing, Throttle.whileWriting(store::revision));
-            if (file != null) {
-                return new Written(name, revision, Files.size(file));
-            }
-            Files.delete(plain); // a slow upload must not hold this space
+            long revision = writer.write(staging, packed).revision();
             catalog.upload(name, packed, bytes -> {});
             return new Written(name, revision, Files.size(packed));
         } finally {
-            Files.deleteIfExists(plain);
             Files.deleteIfExists(packed);
         }
     }
 
-    /** Writes a plain backup, and returns its revision. */
-    private long writeAndVerify(Path file) throws IOException, InterruptedException {
+    private void backUp(Path file) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
                 var unused = store.backup(file);
-                break;
+                return;
             } catch (DatastoreException e) {
                 if (e.kind() != DatastoreException.Kind.OVERLOADED || attempt == BUSY_ATTEMPTS_MAX) {
                     throw e;
                 }
                 TimeUnit.SECONDS.sleep(BUSY_RETRY_SECONDS);
-            }
-        }
-        boolean intact = false;
-        try {
-            BackupFile.Verified verified = BackupFiles.verify(file, Throttle.whileWriting(store::revision));
-            intact = true;
-            return verified.backup().revision();
-        } finally {
-            if (!intact) {
-                Files.deleteIfExists(file);
             }
         }
     }

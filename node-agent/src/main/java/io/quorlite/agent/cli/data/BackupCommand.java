@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.backup.BackupCatalog;
+import io.quorlite.agent.backup.VerifiedFile;
 import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
@@ -9,14 +10,9 @@ import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.internal.backup.Passphrase;
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -63,14 +59,13 @@ public final class BackupCommand extends GroupCommand {
                 hasCa = decrypted.clusterCa() != null;
             }
             if (global.output.isMachine()) {
-                Map<String, Object> fields = verified.fields(Path.of(""));
-                fields.put("file", file);
+                Map<String, Object> fields = fields(file, verified);
                 fields.put("includesCa", hasCa);
                 Output.machine(out(), global.output, "Backup", fields);
             } else {
                 ProgressLines lines = new ProgressLines(this);
                 lines.done("verified", Sizes.format(verified.bytes()) + ", sha256 " + verified.sha256());
-                lines.done("contains", verified.content() + (hasCa ? ", and the cluster's CA" : ""));
+                lines.done("contains", describe(verified) + (hasCa ? ", and the cluster's CA" : ""));
             }
             return ExitCode.OK;
         }
@@ -92,31 +87,8 @@ public final class BackupCommand extends GroupCommand {
         return BackupCatalog.open(location, () -> s3.settings(command));
     }
 
-    static void requireFile(Path file) {
-        if (!Files.isRegularFile(file)) {
-            throw new AgentException(
-                    ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
-        }
-    }
-
-    /**
-     * Reads a passphrase from the first line of a file.
-     *
-     * @param file a regular file or a pipe
-     */
-    static Passphrase passphrase(Path file) {
-        try {
-            return Passphrase.in(file);
-        } catch (NoSuchFileException e) {
-            throw new AgentException(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist.", "");
-        } catch (IOException e) {
-            throw new AgentException(ExitCode.USAGE, "--passphrase-file: " + ErrorTranslator.describe(e));
-        }
-    }
-
-    static AgentException corrupt(Path file, DamagedBackupException corruption) {
-        return new AgentException(
-                ExitCode.CORRUPTION, "DAMAGED_BACKUP", file + " cannot be used: " + corruption.getMessage() + ".", "");
+    static String describe(VerifiedFile file) {
+        return file.backup() == null ? describeForEtcd(file.revision()) : describe(file.backup());
     }
 
     static String describe(Backup backup) {
@@ -141,7 +113,7 @@ public final class BackupCommand extends GroupCommand {
                 : prefix + "the SQL database" + (names.size() == 1 ? " " : "s ") + String.join(", ", names);
     }
 
-    static String describeForEtcd(long revision) {
+    private static String describeForEtcd(long revision) {
         return "revision " + revision + ", in etcd's format";
     }
 
@@ -153,8 +125,20 @@ public final class BackupCommand extends GroupCommand {
         return String.format(Locale.ROOT, "%016x", id);
     }
 
-    static Map<String, Object> fields(Path file, Backup backup) {
-        return fields(file.toString(), backup);
+    /** Returns the description of a verified backup or etcd snapshot as fields for JSON or YAML output. */
+    static Map<String, Object> fields(String location, VerifiedFile file) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        if (file.backup() != null) {
+            fields.putAll(fields(location, file.backup()));
+        } else {
+            fields.put("file", location);
+            fields.put("format", BackupFormat.ETCD.lowerCaseName());
+            fields.put("revision", Long.toString(file.revision()));
+            fields.put("compactRevision", Long.toString(file.compactRevision()));
+        }
+        fields.put("bytes", Long.toString(file.bytes()));
+        fields.put("sha256", file.sha256());
+        return fields;
     }
 
     static Map<String, Object> fields(String location, Backup backup) {

@@ -5,7 +5,9 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.BackupRoute;
 import io.quorlite.agent.admin.routes.ClusterCaRoute;
 import io.quorlite.agent.backup.BackupCatalog;
-import io.quorlite.agent.backup.format.PackedBackup;
+import io.quorlite.agent.backup.BackupInputs;
+import io.quorlite.agent.backup.BackupWriter;
+import io.quorlite.agent.backup.VerifiedFile;
 import io.quorlite.agent.backup.format.Packing;
 import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.backup.targets.S3Location;
@@ -19,6 +21,7 @@ import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.Passphrase;
@@ -60,6 +63,7 @@ import picocli.CommandLine.Option;
         })
 final class BackupCreateCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofHours(1);
+    private static final String STORED = "backup";
     private static final int BUFFER_BYTES = 1 << 16;
     private static final DateTimeFormatter FILE_NAME_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
@@ -112,7 +116,7 @@ final class BackupCreateCommand extends AgentCommand {
         checkOptions();
         String destination = S3Options.resolve(file);
         boolean toS3 = BackupTargets.isS3(destination);
-        Passphrase passphrase = passphraseFile == null ? null : BackupCommand.passphrase(passphraseFile);
+        Passphrase passphrase = passphraseFile == null ? null : BackupInputs.passphrase(passphraseFile);
         AdminClient node = AdminClients.open(this);
         Packing packing = new Packing(
                 compress || (toS3 && format == BackupFormat.QUORLITE),
@@ -129,6 +133,8 @@ final class BackupCreateCommand extends AgentCommand {
                 toFile(node, packing, name);
             }
             return ExitCode.OK;
+        } catch (DamagedBackupException e) {
+            throw BackupInputs.corrupt("The new backup", e);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -155,7 +161,7 @@ final class BackupCreateCommand extends AgentCommand {
         }
     }
 
-    private void toFile(AdminClient node, Packing packing, String name) throws IOException {
+    private void toFile(AdminClient node, Packing packing, String name) throws IOException, InterruptedException {
         reject(
                 file.endsWith("/") && !Files.isDirectory(Path.of(file)),
                 "Directory " + file + " does not exist. Create it, or specify another path.");
@@ -163,12 +169,8 @@ final class BackupCreateCommand extends AgentCommand {
         ProgressLines progress = new ProgressLines(this);
         // beside the destination, so that the complete backup can be renamed
         try (TemporaryDirectory temporary = TemporaryDirectory.in(Objects.requireNonNull(target.getParent()))) {
-            Path plain = temporary.path().resolve("plain");
-            VerifiedFile verified = fetch(node, plain, progress);
-            Path stored = packing.isPlain() ? plain : temporary.path().resolve("packed");
-            if (!packing.isPlain()) {
-                pack(plain, stored, packing, progress);
-            }
+            Path stored = temporary.path().resolve(STORED);
+            VerifiedFile verified = create(node, packing, temporary, progress);
             BackupFiles.requireNew(target);
             DurableFile.rename(stored, target);
             String step = passphraseFile != null ? "encrypted" : compress ? "compressed" : "verified";
@@ -176,7 +178,7 @@ final class BackupCreateCommand extends AgentCommand {
         }
     }
 
-    private void toS3(AdminClient node, Packing packing, String generatedName) throws IOException {
+    private void toS3(AdminClient node, Packing packing, String generatedName) throws IOException, InterruptedException {
         S3Location given = S3Options.location(file);
         boolean named = !given.key().isEmpty() && file.strip().matches(".*\\.(db|zst|enc)");
         String name = named ? given.name() : generatedName;
@@ -188,13 +190,8 @@ final class BackupCreateCommand extends AgentCommand {
                 throw new AgentException(
                         ExitCode.CONFLICT, "FILE_EXISTS", url + " already exists and was not overwritten.", "");
             }
-            Path plain = temporary.path().resolve("plain");
-            VerifiedFile verified = fetch(node, plain, progress);
-            Path stored = packing.isPlain() ? plain : temporary.path().resolve("packed");
-            if (!packing.isPlain()) {
-                pack(plain, stored, packing, progress);
-                Files.delete(plain);
-            }
+            Path stored = temporary.path().resolve(STORED);
+            VerifiedFile verified = create(node, packing, temporary, progress);
             upload(catalog, name, stored, progress);
             report(node, progress, verified, "uploaded", url, Files.size(stored));
         }
@@ -215,7 +212,7 @@ final class BackupCreateCommand extends AgentCommand {
         }
     }
 
-    private void toStandardOutput(AdminClient node, Packing packing) throws IOException {
+    private void toStandardOutput(AdminClient node, Packing packing) throws IOException, InterruptedException {
         reject(
                 Terminal.isInteractive(),
                 "Cannot write a binary backup to a terminal. Redirect standard output with | or >.");
@@ -226,42 +223,35 @@ final class BackupCreateCommand extends AgentCommand {
             bytes = download(node, out, progress);
         } else {
             try (TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
-                Path plain = temporary.path().resolve("plain");
-                Path packed = temporary.path().resolve("packed");
-                var unused = fetch(node, plain, progress);
-                pack(plain, packed, packing, progress);
-                bytes = Files.copy(packed, out);
+                var unused = create(node, packing, temporary, progress);
+                bytes = Files.copy(temporary.path().resolve(STORED), out);
             }
         }
         progress.done("backup sent", Sizes.format(bytes));
         noteOmitted(node, progress);
     }
 
-    /** Downloads the node's backup into a new owner-only file, and verifies the file. */
-    private VerifiedFile fetch(AdminClient node, Path plain, ProgressLines progress) throws IOException {
-        BackupFiles.createPrivate(plain);
-        try (FileOutputStream out = new FileOutputStream(plain.toFile())) {
-            download(node, out, progress);
-            out.getFD().sync();
-        }
-        progress.inProgress("verify", "verifying " + Sizes.format(Files.size(plain)), 0, 0);
-        return VerifiedFile.of(plain);
-    }
-
-    private void pack(Path plain, Path packed, Packing packing, ProgressLines progress) throws IOException {
-        String phase = passphraseFile == null ? "compress" : "encrypt";
-        progress.inProgress(phase, phase + "ing " + Sizes.format(Files.size(plain)), 0, 0);
-        PackedBackup.write(plain, packed, packing, Throttle.none());
+    /** Writes the node's backup, verified and packed, to the file {@link #STORED} in {@code temporary}. */
+    private VerifiedFile create(AdminClient node, Packing packing, TemporaryDirectory temporary, ProgressLines progress)
+            throws IOException, InterruptedException {
+        BackupWriter.Source source = plain -> {
+            BackupFiles.createPrivate(plain);
+            try (FileOutputStream out = new FileOutputStream(plain.toFile())) {
+                download(node, out, progress);
+                out.getFD().sync();
+            }
+        };
+        return new BackupWriter(source, packing, Throttle::none, progress::inProgress)
+                .write(temporary.path(), temporary.path().resolve(STORED));
     }
 
     private void report(
             AdminClient node, ProgressLines progress, VerifiedFile verified, String step, String location, long bytes) {
         progress.done(
-                "backup made", "backup created", verified.content() + (includeCa ? ", and the cluster's CA" : ""));
+                "backup made", "backup created", BackupCommand.describe(verified) + (includeCa ? ", and the cluster's CA" : ""));
         progress.done(step, Sizes.format(bytes) + " in " + location);
         noteOmitted(node, progress);
-        Map<String, Object> fields = verified.fields(Path.of(""));
-        fields.put("file", location);
+        Map<String, Object> fields = BackupCommand.fields(location, verified);
         fields.put("storedBytes", Long.toString(bytes));
         fields.put("includesCa", includeCa);
         progress.result("Backup", fields);

@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.backup.BackupCatalog;
 import io.quorlite.agent.backup.BackupCatalog.Entry;
+import io.quorlite.agent.backup.BackupInputs;
 import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.backup.Retention;
 import io.quorlite.agent.backup.Retention.Stored;
@@ -205,7 +206,7 @@ final class BackupPruneCommand extends AgentCommand {
                         backup + " is encrypted and cannot be verified, so nothing was deleted.",
                         "Add --passphrase-file FILE, or --trust-encrypted to delete older backups anyway.");
             }
-            passphrase = BackupCommand.passphrase(file);
+            passphrase = BackupInputs.passphrase(file);
         }
         return passphrase;
     }

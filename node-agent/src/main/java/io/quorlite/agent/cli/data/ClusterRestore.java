@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.RestoreRoute;
+import io.quorlite.agent.backup.VerifiedFile;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
@@ -79,7 +80,7 @@ final class ClusterRestore {
                 ? List.of("The node runs release 0.2 and cannot list the changes to users and SQL databases.")
                 : RestoreChanges.ofRunning(current, StoreContents.of(file));
         if (dryRun) {
-            progress.done("backup is whole", "backup verified", backup.content());
+            progress.done("backup is whole", "backup verified", BackupCommand.describe(backup));
             printDryRun(plan, backup, changes, KeyPreview.ofRunning(command, node, file, true));
             return ExitCode.OK;
         }
@@ -90,7 +91,7 @@ final class ClusterRestore {
                 "Replace the " + KeyPreview.keys(plan.currentKeys()) + " of the running cluster with the data in "
                         + source + "?");
         long revision = Json.read(send(options), RestoreRoute.Restored.class).revision();
-        progress.done("backup restored", backup.content());
+        progress.done("backup restored", BackupCommand.describe(backup));
         report(revision, plan, backup, changes);
         return ExitCode.OK;
     }

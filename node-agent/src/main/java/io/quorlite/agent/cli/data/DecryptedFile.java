@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.backup.BackupInputs;
 import io.quorlite.agent.backup.format.PackedBackup;
 import io.quorlite.agent.backup.format.SnapshotArchive;
 import io.quorlite.agent.config.TemporaryDirectory;
@@ -57,7 +58,7 @@ final class DecryptedFile implements AutoCloseable {
      */
     static DecryptedFile of(Path file, @Nullable Path passphraseFile, boolean bareEtcdDatabase, String source)
             throws IOException {
-        BackupCommand.requireFile(file);
+        BackupInputs.requireFile(file);
         DecryptedFile opened = new DecryptedFile(file);
         boolean succeeded = false;
         try {
@@ -73,7 +74,7 @@ final class DecryptedFile implements AutoCloseable {
                     "Cannot decrypt " + source + ": the passphrase in " + passphraseFile + " is wrong.",
                     "");
         } catch (DamagedBackupException e) {
-            throw KeySources.corrupt(source, e);
+            throw BackupInputs.corrupt(source, e);
         } catch (InsufficientSpaceException e) {
             throw new AgentException(
                     ExitCode.NO_SPACE,
@@ -123,7 +124,7 @@ final class DecryptedFile implements AutoCloseable {
                 throw new AgentException(
                         ExitCode.USAGE, "ENCRYPTED", source + " is encrypted.", "Add --passphrase-file FILE.");
             }
-            passphrase = BackupCommand.passphrase(passphraseFile);
+            passphrase = BackupInputs.passphrase(passphraseFile);
         }
         Path plain = temporaryFile("backup.db");
         clusterCa = PackedBackup.unpack(file, plain, passphrase);

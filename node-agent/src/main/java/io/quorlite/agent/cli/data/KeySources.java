@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.backup.BackupInputs;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.config.DataFolder;
@@ -111,7 +112,7 @@ final class KeySources {
         try (DecryptedFile decrypted = options.open(command, source)) {
             return ofFile(decrypted.file(), prefix);
         } catch (DamagedBackupException e) {
-            throw corrupt(source, e);
+            throw BackupInputs.corrupt(source, e);
         }
     }
 
@@ -139,15 +140,6 @@ final class KeySources {
                     }
                     return copyDirectory.resolve("quorlite.db");
                 },
-                "");
-    }
-
-    /** Returns the error for a corrupt backup. {@code source} is the backup as the user named it, possibly a URL. */
-    static AgentException corrupt(String source, DamagedBackupException corruption) {
-        return new AgentException(
-                ExitCode.CORRUPTION,
-                "DAMAGED_BACKUP",
-                source + " cannot be used: " + corruption.getMessage() + ".",
                 "");
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.backup.BackupInputs;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.error.AgentException;
@@ -203,7 +204,7 @@ final class PartialRestore {
         try {
             return new PartialRestoreSteps(command, this, source).run(file, dryRun);
         } catch (DamagedBackupException e) {
-            throw KeySources.corrupt(source, e);
+            throw BackupInputs.corrupt(source, e);
         } catch (SQLException | CompactedException e) {
             throw new IOException("cannot restore a part of " + source + ": " + e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.admin.routes.DatabaseRoutes;
+import io.quorlite.agent.backup.VerifiedFile;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
@@ -97,7 +98,7 @@ final class PartialRestoreSteps {
         if (!EtcdSnapshot.isEtcdSnapshot(file)) {
             requireSameCluster(BackupFiles.read(file).clusterId());
         }
-        progress.done("backup is whole", "backup verified", backup.content());
+        progress.done("backup is whole", "backup verified", BackupCommand.describe(backup));
         result.put("backupRevision", backup.revision());
         for (String name : options.databases) {
             try (TemporaryDirectory directory = TemporaryDirectory.in(scratch.directory())) {

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.backup.BackupInputs;
 import io.quorlite.agent.backup.continuous.Recovery;
 import io.quorlite.agent.backup.continuous.RecoveryTime;
 import io.quorlite.agent.backup.format.NotEncryptedException;
@@ -79,7 +80,7 @@ final class RebuiltBackup implements Recovery.Listener {
     private Recovery list() throws IOException {
         String source = target.location("");
         try {
-            return new Recovery(target, passphraseFile == null ? null : BackupCommand.passphrase(passphraseFile), this);
+            return new Recovery(target, passphraseFile == null ? null : BackupInputs.passphrase(passphraseFile), this);
         } catch (PassphraseRequiredException e) {
             throw new AgentException(
                     ExitCode.USAGE, "ENCRYPTED", source + " is encrypted.", "Add --passphrase-file FILE.");

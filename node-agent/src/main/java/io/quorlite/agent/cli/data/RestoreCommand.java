@@ -2,6 +2,8 @@ package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.routes.RestoreRoute;
+import io.quorlite.agent.backup.BackupInputs;
+import io.quorlite.agent.backup.VerifiedFile;
 import io.quorlite.agent.cli.cluster.RecoverCommand;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
@@ -179,9 +181,9 @@ public final class RestoreCommand extends AgentCommand {
             facts = BackupFiles.facts(decrypted.file());
             contents = StoreContents.of(decrypted.file());
         } catch (DamagedBackupException e) {
-            throw KeySources.corrupt(source, e);
+            throw BackupInputs.corrupt(source, e);
         } catch (StorageException e) {
-            throw KeySources.corrupt(source, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
+            throw BackupInputs.corrupt(source, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
         }
         NodeHeap.requireFits(folder, facts.indexBytes());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
@@ -329,7 +331,7 @@ public final class RestoreCommand extends AgentCommand {
             progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
             return aside;
         } catch (DamagedBackupException e) {
-            throw KeySources.corrupt(source, e);
+            throw BackupInputs.corrupt(source, e);
         }
     }
 
@@ -344,7 +346,7 @@ public final class RestoreCommand extends AgentCommand {
             CaChoice ca) {
         NodeSettings settings = restored.settings();
 
-        progress.done("backup is whole", "backup verified", backup.content());
+        progress.done("backup is whole", "backup verified", BackupCommand.describe(backup));
         progress.say("Would "
                 + (restored.replacesData() ? "move " + restored.folder().root() + " aside, " : "") + "make "
                 + settings.name() + " the only member of a new cluster with its data in "
