@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -34,13 +35,34 @@ public final class S3Server {
     public static final String MISSING = "no SeaweedFS: run .ci/install-seaweedfs, or set QUORLITE_WEED";
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final String READER = "reader";
+    private static final String RESTRICTED = "restricted-";
+    private static final int RESTRICTED_MAX = 200;
     private static @Nullable S3Server shared; // guarded by the class
+
+    /**
+     * An {@code s3://} URL, and credentials with the permissions that the manual prescribes: they can list the bucket, but
+     * read, write and delete only the keys {@code PREFIX/*}. SeaweedFS authorizes {@code DeleteObjects} for the whole
+     * bucket, so these credentials can delete only one key per request.
+     */
+    public record RestrictedLocation(String location, Path credentialsFile) {
+        /** Returns the command-line options for these credentials and the server at {@code endpoint}. */
+        public List<String> options(String endpoint) {
+            return List.of("--s3-endpoint", endpoint, "--s3-credentials-file", credentialsFile.toString());
+        }
+
+        /** Returns the arguments of {@code config set} for these credentials and the server at {@code endpoint}. */
+        public List<String> settings(String endpoint) {
+            return List.of("backup.s3.endpoint=" + endpoint, "backup.s3.credentialsFile=" + credentialsFile);
+        }
+    }
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .proxy(HttpClient.Builder.NO_PROXY)
             .build();
     private final AtomicInteger locations = new AtomicInteger();
+    private final AtomicInteger restrictedLocations = new AtomicInteger();
     private final Path directory = Files.createTempDirectory("seaweedfs-");
     private final int masterPort = FreePorts.drawOne();
     private final int filerPort = FreePorts.drawOne();
@@ -48,13 +70,9 @@ public final class S3Server {
     private final Process process;
 
     private S3Server(Path program) throws IOException {
-        Files.writeString(directory.resolve("s3.json"), """
-                {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
-                  "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
-                """.formatted(ACCESS_KEY, SECRET_KEY));
-        Files.writeString(
-                credentialsFile(),
-                "[default]\naws_access_key_id = " + ACCESS_KEY + "\naws_secret_access_key = " + SECRET_KEY + "\n");
+        Files.writeString(directory.resolve("s3.json"), identities());
+        writeCredentials(credentialsFile(), ACCESS_KEY);
+        writeCredentials(getOnlyCredentialsFile(), READER);
         ProcessBuilder builder = new ProcessBuilder(command(program))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -64,6 +82,29 @@ public final class S3Server {
         builder.environment().put("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1");
         process = builder.start();
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
+    }
+
+    /** Returns the server's configuration, which it reads once, so the identities of all restricted locations are in it. */
+    private static String identities() {
+        StringJoiner all = new StringJoiner(",", "{\"identities\": [", "]}");
+        all.add(identity(ACCESS_KEY, "Admin", "Read", "Write", "List"));
+        all.add(identity(READER, "Read:" + BUCKET));
+        for (int number = 1; number <= RESTRICTED_MAX; number++) {
+            String objects = BUCKET + "/" + RESTRICTED + number + "/*";
+            all.add(identity(RESTRICTED + number, "Read:" + objects, "Write:" + objects, "List:" + BUCKET));
+        }
+        return all.toString();
+    }
+
+    private static String identity(String accessKey, String... actions) {
+        return """
+                {"name": "%s", "actions": ["%s"], "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}
+                """.formatted(accessKey, String.join("\", \"", actions), accessKey, SECRET_KEY);
+    }
+
+    private static Path writeCredentials(Path file, String accessKey) throws IOException {
+        return Files.writeString(
+                file, "[default]\naws_access_key_id = " + accessKey + "\naws_secret_access_key = " + SECRET_KEY + "\n");
     }
 
     private List<String> command(Path program) throws IOException {
@@ -159,9 +200,38 @@ public final class S3Server {
         return directory.resolve("credentials");
     }
 
+    /** Returns an AWS credentials file whose keys can get the objects of {@link #BUCKET}, but not list or write them. */
+    public Path getOnlyCredentialsFile() {
+        return directory.resolve(READER);
+    }
+
     /** Returns an {@code s3://} URL whose prefix no other test uses. */
     public String newLocation() {
         return "s3://" + BUCKET + "/test-" + locations.incrementAndGet();
+    }
+
+    /** Returns a prefix that no other test uses, with credentials that the server limits to that prefix. */
+    public RestrictedLocation newRestrictedLocation() throws IOException {
+        int number = restrictedLocations.incrementAndGet();
+        if (number > RESTRICTED_MAX) {
+            throw new IllegalStateException("all " + RESTRICTED_MAX + " restricted locations are taken");
+        }
+        String name = RESTRICTED + number;
+        return new RestrictedLocation("s3://" + BUCKET + "/" + name, writeCredentials(directory.resolve(name), name));
+    }
+
+    /** Starts a relay that rejects overwrites, for any location and credentials. The caller closes the relay. */
+    public WriteOnceRelay writeOnceRelay() throws IOException {
+        return new WriteOnceRelay(port, this::exists);
+    }
+
+    /** Returns whether the object at a URL-encoded path {@code /BUCKET/KEY} exists. */
+    private boolean exists(String path) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + filerPort + "/buckets" + path))
+                .method("HEAD", HttpRequest.BodyPublishers.noBody())
+                .timeout(CALL_TIMEOUT)
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() / 100 == 2;
     }
 
     /** Starts a relay in front of the server. The caller closes the relay. */

@@ -6,6 +6,7 @@ import io.quorlite.agent.backup.targets.BackupTarget;
 import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.backup.targets.S3Location;
 import io.quorlite.agent.backup.targets.S3Settings;
+import io.quorlite.agent.backup.targets.TargetException;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
@@ -74,15 +75,31 @@ final class BackupSource {
         String location = isS3
                 ? S3Options.location(source).toString()
                 : Path.of(source).toAbsolutePath().toString();
-        if (isS3 && !hasPoint() && isObject(S3Options.location(source), settings)) {
-            return download(command, location, settings);
+        TargetException denied = null;
+        try {
+            if (isS3 && !hasPoint() && isObject(S3Options.location(source), settings)) {
+                return download(command, location, settings);
+            }
+        } catch (TargetException e) {
+            if (!isDenied(e)) {
+                throw e;
+            }
+            denied = e; // credentials for PREFIX/* cannot read the key PREFIX
         }
         try (BackupTarget target = BackupTargets.open(location, settings)) {
-            if (Recovery.isIn(target)) {
+            if (isContinuous(target, denied)) {
                 RebuiltBackup rebuilt = new RebuiltBackup(command, target, passphraseFile);
                 lastRevision = rebuilt.lastRevision();
                 return rebuilt.at(point);
             }
+        }
+        if (denied != null) { // the URL may name an object that the credentials cannot read
+            throw new AgentException(
+                    ExitCode.TOKEN,
+                    ExitCode.TOKEN.name(),
+                    String.valueOf(denied.getMessage()),
+                    "There is no continuous backup under that prefix either. To see the backups there: node-agent backup list "
+                            + location);
         }
         requireNoPoint(source);
         throw new AgentException(
@@ -102,6 +119,19 @@ final class BackupSource {
                             .filter(object -> object.bytes() > 0)
                             .isPresent();
         }
+    }
+
+    /** Returns whether a target holds a continuous backup. If this check is denied too, throws the first denial. */
+    private static boolean isContinuous(BackupTarget target, @Nullable TargetException denied) throws IOException {
+        try {
+            return Recovery.isIn(target);
+        } catch (TargetException e) {
+            throw denied != null && isDenied(e) ? denied : e;
+        }
+    }
+
+    private static boolean isDenied(TargetException failure) {
+        return failure.getCause() instanceof AgentException cause && cause.exitCode() == ExitCode.TOKEN;
     }
 
     private DecryptedFile download(AgentCommand command, String url, S3Settings settings) throws IOException {
