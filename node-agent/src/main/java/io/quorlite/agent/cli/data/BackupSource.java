@@ -1,7 +1,6 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.backup.continuous.Recovery;
-import io.quorlite.agent.backup.continuous.RecoveryTime;
 import io.quorlite.agent.backup.targets.BackupTarget;
 import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.backup.targets.S3Location;
@@ -10,6 +9,7 @@ import io.quorlite.agent.backup.targets.TargetException;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.restore.RecoveryTimeParser;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,8 +29,8 @@ final class BackupSource {
             names = "--to-time",
             paramLabel = "TIME",
             description =
-                    "Use a continuous backup as of this time, such as \"2027-01-05 14:31\" (local time), \"2027-01-05 14:31:20 UTC\""
-                            + " or -10m (default: its latest state).")
+                    "Use a continuous backup as of this time, such as \"10 minutes ago\", 14:31 (today, local time),"
+ + " \"2027-01-05 14:31:20 CET\" or the output of date (default: its latest state).")
     @Nullable String toTime;
 
     @Option(names = "--to-revision", paramLabel = "N", description = "Use a continuous backup as of this revision.")
@@ -162,7 +162,7 @@ final class BackupSource {
         }
         return toTime == null
                 ? RecoveryPoint.LATEST
-                : RecoveryPoint.atTime(RecoveryTime.parse(toTime, Instant.now(), ZoneId.systemDefault())
+                : RecoveryPoint.atTime(RecoveryTimeParser.parse(toTime, Instant.now(), ZoneId.systemDefault())
                         .toEpochMilli());
     }
 
