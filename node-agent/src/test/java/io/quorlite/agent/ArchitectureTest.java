@@ -47,7 +47,7 @@ class ArchitectureTest {
             admin:      activity backup config http join pki token tracing
             page:       admin http
             kvsql:      admin http shell
-            restore:    admin backup config databases http kvsql shell
+            restore:    admin backup config databases http kvsql node pki service shell
             node:       activity admin backup config http join logging pki token tracing
             etcd:       admin config http logging node pki
             demo:       admin config node

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the backup and passphrase files that a user names, and creates the errors about them. A {@code source} is the
@@ -39,8 +40,24 @@ public final class BackupInputs {
         }
     }
 
+    public static AgentException encrypted(String source) {
+        return new AgentException(
+                ExitCode.USAGE, "ENCRYPTED", source + " is encrypted.", "Add --passphrase-file FILE.");
+    }
+
+    public static AgentException wrongPassphrase(String source, @Nullable Path passphraseFile) {
+        return new AgentException(
+                ExitCode.TOKEN,
+                "WRONG_PASSPHRASE",
+                "Cannot decrypt " + source + ": the passphrase in " + passphraseFile + " is wrong.",
+                "");
+    }
+
     public static AgentException corrupt(String source, DamagedBackupException corruption) {
         return new AgentException(
-                ExitCode.CORRUPTION, "DAMAGED_BACKUP", source + " cannot be used: " + corruption.getMessage() + ".", "");
+                ExitCode.CORRUPTION,
+                "DAMAGED_BACKUP",
+                source + " cannot be used: " + corruption.getMessage() + ".",
+                "");
     }
 }

@@ -40,6 +40,7 @@ public record VerifiedFile(@Nullable Backup backup, long revision, long compactR
         }
         BackupFile.Verified verified = BackupFiles.verify(file, throttle);
         Backup backup = verified.backup();
-        return new VerifiedFile(backup, backup.revision(), backup.compactRevision(), verified.bytes(), verified.sha256());
+        return new VerifiedFile(
+                backup, backup.revision(), backup.compactRevision(), verified.bytes(), verified.sha256());
     }
 }

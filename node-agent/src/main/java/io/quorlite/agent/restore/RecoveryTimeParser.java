@@ -29,8 +29,9 @@ public final class RecoveryTimeParser {
     private static final String MONTH = "(?<month>[a-z]{3,9})";
     private static final String YEAR = "(?<year>\\d{4})";
     private static final String WEEKDAY = "(?:(?<weekday>(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*),? )?";
-    private static final String TIME = "(?<hour>\\d\\d?):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?"
-            + "(?: ?(?<half>[ap])m\\b)?(?: ?(?<zone>[+-]\\d\\d(?::?\\d\\d)?|[a-z][\\w/+:-]*))?";
+    private static final String TIME =
+            "(?<hour>\\d\\d?):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?"
+                    + "(?: ?(?<half>[ap])m\\b)?(?: ?(?<zone>[+-]\\d\\d(?::?\\d\\d)?|[a-z][\\w/+:-]*))?";
 
     private static final List<Pattern> WITH_DATE = List.of(
             // ISO 8601, RFC 3339 and systemd
@@ -107,7 +108,8 @@ public final class RecoveryTimeParser {
             throw invalid("'" + text + "' needs a unit, as in -30s, -2h or \"10 minutes ago\"");
         }
         String numeric = duration.replaceAll("(?i)\\b(an?|one) ", "1 ").replaceAll("(?i),? and |, ", " ");
-        long millis = now.toEpochMilli() - DurationText.parse(OPTION, numeric, "s").toMillis();
+        long millis =
+                now.toEpochMilli() - DurationText.parse(OPTION, numeric, "s").toMillis();
         if (millis < 0) {
             throw invalid("'" + text + "' is before 1970");
         }
@@ -129,8 +131,9 @@ public final class RecoveryTimeParser {
                 number(parts, "day"));
         String weekday = parts.group("weekday");
         if (weekday != null && named(DayOfWeek.values(), weekday, "weekday") != date.getDayOfWeek()) {
-            throw new IllegalArgumentException(date + " is a " + date.getDayOfWeek().getDisplayName(TextStyle.FULL, Locale.US)
-                    + ". Correct the date or the weekday");
+            throw new IllegalArgumentException(
+                    date + " is a " + date.getDayOfWeek().getDisplayName(TextStyle.FULL, Locale.US)
+                            + ". Correct the date or the weekday");
         }
         return date;
     }

@@ -101,9 +101,10 @@ final class ZoneNames {
         Meaning meaning = MEANINGS.get(upper);
         if (meaning != null) {
             if (!meaning.region().getRules().isValidOffset(local, meaning.offset())) {
-                throw new IllegalArgumentException(upper + " is " + meaning.offset().getId().replace("Z", "UTC") + ", but "
-                        + meaning.region() + " did not use it at that time. For the local time there, write "
-                        + meaning.region() + "; otherwise write the offset");
+                throw new IllegalArgumentException(
+                        upper + " is " + meaning.offset().getId().replace("Z", "UTC") + ", but "
+                                + meaning.region() + " did not use it at that time. For the local time there, write "
+                                + meaning.region() + "; otherwise write the offset");
             }
             return meaning.offset();
         }
@@ -111,7 +112,8 @@ final class ZoneNames {
         if (zone == null) {
             throw new IllegalArgumentException(
                     AMBIGUOUS.contains(upper)
-                            ? upper + " has several meanings, and this host's zone " + host + " did not use it at that time. " + ADVICE
+                            ? upper + " has several meanings, and this host's zone " + host
+                                    + " did not use it at that time. " + ADVICE
                             : name + " is not a known zone. " + ADVICE);
         }
         return onlyOffset(zone, local);

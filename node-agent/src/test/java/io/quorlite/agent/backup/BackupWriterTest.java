@@ -26,7 +26,11 @@ class BackupWriterTest {
     private final List<String> phases = new ArrayList<>();
 
     private VerifiedFile write(BackupWriter.Source source, boolean compress) throws Exception {
-        return new BackupWriter(source, new Packing(compress, null, null), Throttle::none, (phase, text, done, total) -> phases.add(phase))
+        return new BackupWriter(
+                        source,
+                        new Packing(compress, null, null),
+                        Throttle::none,
+                        (phase, text, done, total) -> phases.add(phase))
                 .write(scratch, folder.resolve("stored"));
     }
 

@@ -37,7 +37,7 @@ class TemporaryDirectoryTest {
             assertThat(directory.path()).isEmptyDirectory();
             Files.writeString(directory.path().resolve("quorlite.db"), "a copy");
             assertThat(left).doesNotExist();
-assertThat(current).doesNotExist();
+            assertThat(current).doesNotExist();
         }
 
         assertThat(parent).isDirectoryNotContaining(path -> path.toString().endsWith("quorlite.db"));
@@ -62,7 +62,8 @@ assertThat(current).doesNotExist();
     void secondDirectoryOfAProcessDoesNotReleaseTheLockOfTheFirst(@TempDir Path links) throws Exception {
         try (TemporaryDirectory first = TemporaryDirectory.in(parent)) {
             TemporaryDirectory.in(parent).close();
-            TemporaryDirectory.in(Files.createSymbolicLink(links.resolve("alias"), parent)).close();
+            TemporaryDirectory.in(Files.createSymbolicLink(links.resolve("alias"), parent))
+                    .close();
 
             startCommand().destroyForcibly().waitFor();
 
@@ -107,7 +108,8 @@ assertThat(current).doesNotExist();
                         Command.class.getName(),
                         parent.toString())
                 .start();
-        assertThat(process.inputReader(StandardCharsets.UTF_8).lines().anyMatch("ready"::equals)).isTrue();
+        assertThat(process.inputReader(StandardCharsets.UTF_8).lines().anyMatch("ready"::equals))
+                .isTrue();
         return process;
     }
 

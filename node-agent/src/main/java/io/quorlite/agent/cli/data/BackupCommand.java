@@ -11,6 +11,7 @@ import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.restore.DecryptedFile;
 import io.quorlite.backup.Backup;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -21,6 +21,7 @@ import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.config.TemporaryDirectory;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.restore.RestoreChanges;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.internal.backup.BackupFiles;
@@ -178,7 +179,8 @@ final class BackupCreateCommand extends AgentCommand {
         }
     }
 
-    private void toS3(AdminClient node, Packing packing, String generatedName) throws IOException, InterruptedException {
+    private void toS3(AdminClient node, Packing packing, String generatedName)
+            throws IOException, InterruptedException {
         S3Location given = S3Options.location(file);
         boolean named = !given.key().isEmpty() && file.strip().matches(".*\\.(db|zst|enc)");
         String name = named ? given.name() : generatedName;
@@ -248,7 +250,9 @@ final class BackupCreateCommand extends AgentCommand {
     private void report(
             AdminClient node, ProgressLines progress, VerifiedFile verified, String step, String location, long bytes) {
         progress.done(
-                "backup made", "backup created", BackupCommand.describe(verified) + (includeCa ? ", and the cluster's CA" : ""));
+                "backup made",
+                "backup created",
+                BackupCommand.describe(verified) + (includeCa ? ", and the cluster's CA" : ""));
         progress.done(step, Sizes.format(bytes) + " in " + location);
         noteOmitted(node, progress);
         Map<String, Object> fields = BackupCommand.fields(location, verified);

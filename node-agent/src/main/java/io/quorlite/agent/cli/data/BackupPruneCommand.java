@@ -16,6 +16,7 @@ import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.restore.DownloadedBackup;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
@@ -177,7 +178,8 @@ final class BackupPruneCommand extends AgentCommand {
             if (file != null) {
                 PackedBackup.check(file, key, Throttle.none());
             } else {
-                try (DownloadedBackup copy = DownloadedBackup.of(this, catalog.target(), entry.object())) {
+                try (DownloadedBackup copy =
+                        DownloadedBackup.of(catalog.target(), entry.object(), new SourceProgress(this))) {
                     PackedBackup.check(copy.file(), key, Throttle.none());
                 }
             }

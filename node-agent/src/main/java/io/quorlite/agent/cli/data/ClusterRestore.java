@@ -14,6 +14,7 @@ import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.restore.RestoreChanges;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.RestoreProgress;

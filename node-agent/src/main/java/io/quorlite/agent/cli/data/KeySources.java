@@ -13,6 +13,7 @@ import io.quorlite.agent.kvsql.FileKeys;
 import io.quorlite.agent.kvsql.KeySource;
 import io.quorlite.agent.kvsql.NodeKeys;
 import io.quorlite.agent.kvsql.ScratchSpace;
+import io.quorlite.agent.restore.DecryptedFile;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;

@@ -1,8 +1,6 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.routes.RestoreRoute;
-import io.quorlite.agent.backup.BackupInputs;
 import io.quorlite.agent.backup.VerifiedFile;
 import io.quorlite.agent.cli.cluster.RecoverCommand;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -10,7 +8,6 @@ import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.lifecycle.ConfigOptions;
-import io.quorlite.agent.cli.lifecycle.NodeHeap;
 import io.quorlite.agent.cli.lifecycle.NodeStart;
 import io.quorlite.agent.cli.lifecycle.OldData;
 import io.quorlite.agent.cli.lifecycle.RestoredFolder;
@@ -22,25 +19,16 @@ import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.error.Suggestion;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
-import io.quorlite.agent.node.Peers;
+import io.quorlite.agent.restore.CaChoice;
+import io.quorlite.agent.restore.DecryptedFile;
+import io.quorlite.agent.restore.StoppedRestore;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.backup.StoreContents;
-import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.LogPosition;
-import io.quorlite.datastore.QuorumLoss;
-import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.backup.RestoreRevision;
-import io.quorlite.internal.storage.directory.StoppedDirectory;
-import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,45 +163,33 @@ public final class RestoreCommand extends AgentCommand {
             RestoredFolder.finishReplacing(folder);
         }
         VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file(), source) : null;
-        BackupFacts facts;
-        StoreContents contents;
-        try {
-            facts = BackupFiles.facts(decrypted.file());
-            contents = StoreContents.of(decrypted.file());
-        } catch (DamagedBackupException e) {
-            throw BackupInputs.corrupt(source, e);
-        } catch (StorageException e) {
-            throw BackupInputs.corrupt(source, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
-        }
-        NodeHeap.requireFits(folder, facts.indexBytes());
+        StoppedRestore restore = new StoppedRestore(folder, decrypted, source, bump());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
         CaChoice ca = CaChoice.of(decrypted.clusterCa(), newCa, restored.settings(), source);
-        // clients may have seen the revisions after the restored point
-        long oldRevision = Math.max(oldRevision(folder), backupSource.lastRevision());
-        List<Member> others = others(folder);
-        long revision = firstRevision(facts, oldRevision);
-        List<String> changes = RestoreChanges.ofStopped(oldContents(folder), contents);
+        long revision = restore.firstRevision();
         if (!force && !othersRunning) {
-            requireStopped(others);
+            restore.requireOthersStopped(RecoverCommand::listens);
         }
         ProgressLines progress = new ProgressLines(this);
         KeyPreview keys = KeyPreview.ofStopped(this, folder, decrypted.file(), dryRun);
         if (verified != null) {
-            printDryRun(progress, revision, verified, restored, others, changes, keys, ca);
+            printDryRun(progress, revision, verified, restored, restore.others(), restore.changes(), keys, ca);
             return ExitCode.OK;
         }
         keys.print(progress);
-        changes.forEach(progress::say);
+        restore.changes().forEach(progress::say);
         if (restored.replacesData()) {
             Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + source + "?");
         }
-        Path aside = make(progress, restored, oldRevision, ca);
+        AtomicReference<Backup> backup = new AtomicReference<>();
+        Path aside = restored.make(settings -> backup.set(restore.build(settings, ca)));
+        progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
         if (aside != null) {
             progress.done("old data", "moved to " + aside);
         }
         NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         progress.done("node " + status.name() + " started", "revision " + status.revision());
-        report(progress, folder, status, others, aside, ca);
+        report(progress, folder, status, restore.others(), aside, ca);
         return ExitCode.OK;
     }
 
@@ -230,30 +206,6 @@ public final class RestoreCommand extends AgentCommand {
                                 force || otherCluster, force || withoutUnreachable, force || beforeFinalize, bump()));
     }
 
-    private long firstRevision(BackupFacts backup, long oldRevision) {
-        try {
-            return new RestoreRevision(Instant.now(), bump())
-                    .ofNewCluster(backup.revision(), Instant.ofEpochSecond(backup.createdSeconds()), oldRevision);
-        } catch (IllegalArgumentException e) {
-            throw RestoreRoute.invalidBump(e);
-        }
-    }
-
-    /**
-     * Reads the users, roles and SQL database names of the stopped node's data, which the restore will replace. The
-     * result is empty if the node has no data or its data cannot be read.
-     */
-    private static StoreContents oldContents(DataFolder folder) {
-        if (!folder.hasData()) {
-            return StoreContents.of(List.of());
-        }
-        try (StoppedDirectory old = StoppedDirectory.open(folder.root())) {
-            return StoreContents.of(Objects.requireNonNullElse(old.records(), List.of()));
-        } catch (IOException | RuntimeException e) {
-            return StoreContents.of(List.of());
-        }
-    }
-
     private Map<Key, String> given(DataFolder folder) {
         Map<Key, String> given = options.given(this);
         given.remove(Key.DATA_DIR);
@@ -265,74 +217,6 @@ public final class RestoreCommand extends AgentCommand {
                             + ", or first reset the node with node-agent reset" + global.dataDirOption());
         }
         return given;
-    }
-
-    /**
-     * Returns the revision of the stopped node's data, which the restore will replace, or 0 if the node has no data or
-     * its data cannot be read.
-     */
-    private static long oldRevision(DataFolder folder) {
-        if (!folder.hasData()) {
-            return 0;
-        }
-        try (StoppedDirectory old = StoppedDirectory.open(folder.root())) {
-            return old.revision();
-        } catch (IOException | RuntimeException e) {
-            return 0;
-        }
-    }
-
-    /**
-     * Returns the other members of the cluster to which the stopped node belonged before the restore. If the node's
-     * data is unreadable, which may be the reason for the restore, they are read from its {@code peers} file.
-     */
-    private static List<Member> others(DataFolder folder) {
-        if (!folder.hasData()) {
-            return List.of();
-        }
-        try {
-            LogPosition old = QuorumLoss.inspect(folder.root());
-            return old.members().stream()
-                    .filter(member -> member.id() != old.memberId())
-                    .toList();
-        } catch (IOException | RuntimeException e) {
-            return Peers.lastKnown(folder);
-        }
-    }
-
-    /**
-     * Refuses to restore a stopped node if another member of its old cluster is running, because the old and the new
-     * cluster would then both accept writes.
-     */
-    private void requireStopped(List<Member> others) {
-        for (Member other : others) {
-            if (RecoverCommand.listens(other.peerAddress())) {
-                throw new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
-                        "CLUSTER_RUNS",
-                        "Refused: " + other.name() + " at "
-                                + other.peerAddress().host()
-                                + " is still running, and would continue as the old cluster.",
-                        "Stop it first: " + Suggestion.on(other.name(), "stop") + ". To override: --others-running");
-            }
-        }
-    }
-
-    private @Nullable Path make(ProgressLines progress, RestoredFolder restored, long oldRevision, CaChoice ca)
-            throws IOException {
-        AtomicReference<Backup> backup = new AtomicReference<>();
-        try {
-            Path aside = restored.make(settings -> {
-                backup.set(Datastore.restore(decrypted.file(), settings.firstMember(), oldRevision, bump()));
-                ca.stage(new DataFolder(settings.dataDirectory()));
-                // delete the decrypted backup now: it may be inside the directory that is about to be moved aside
-                decrypted.close();
-            });
-            progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
-            return aside;
-        } catch (DamagedBackupException e) {
-            throw BackupInputs.corrupt(source, e);
-        }
     }
 
     private void printDryRun(
@@ -385,7 +269,7 @@ public final class RestoreCommand extends AgentCommand {
                     + Suggestion.on("each of them", "reset --yes"));
         }
         ca.outcome(folder).forEach(progress::say);
-        if (backupSource.lastRevision() > 0) {
+        if (decrypted.lastRevision() > 0) {
             progress.say("The new cluster cannot continue the backup in " + source
                     + ". Give each node a new target: node-agent config set backup.continuous.target=TARGET"
                     + global.dataDirOption());

@@ -7,6 +7,7 @@ import io.quorlite.agent.cli.lifecycle.OldData;
 import io.quorlite.agent.cli.lifecycle.RestoredFolder;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.restore.RestoreChanges;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;

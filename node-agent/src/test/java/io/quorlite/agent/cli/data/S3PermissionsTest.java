@@ -46,7 +46,15 @@ class S3PermissionsTest {
     private BackupTarget open(String location, String endpoint, Path credentials) {
         return BackupTargets.open(
                 location,
-                new S3Settings(URI.create(endpoint), null, null, null, null, credentials, null, Map.of("HOME", folder.toString())));
+                new S3Settings(
+                        URI.create(endpoint),
+                        null,
+                        null,
+                        null,
+                        null,
+                        credentials,
+                        null,
+                        Map.of("HOME", folder.toString())));
     }
 
     private int run(RestrictedLocation as, String... arguments) {
@@ -126,14 +134,20 @@ class S3PermissionsTest {
         }
         String passphrase = "--passphrase-file=" + folder.resolve("passphrase");
 
-        assertThat(run(own, "backup", "verify", own.location(), passphrase)).as(() -> output).isZero();
+        assertThat(run(own, "backup", "verify", own.location(), passphrase))
+                .as(() -> output)
+                .isZero();
         assertThat(output).contains("revision 6");
-        assertThat(run(own, "backup", "verify", own.location() + "/one.db.zst")).as(() -> output).isZero();
+        assertThat(run(own, "backup", "verify", own.location() + "/one.db.zst"))
+                .as(() -> output)
+                .isZero();
         assertThat(output).contains("revision 4");
         assertThat(run(own, "backup", "verify", own.location() + "/missing.db")).isEqualTo(ExitCode.USAGE.number());
 
         RestrictedLocation reader = new RestrictedLocation(own.location(), server.getOnlyCredentialsFile());
-        assertThat(run(reader, "backup", "verify", own.location() + "/one.db.zst")).as(() -> output).isZero();
+        assertThat(run(reader, "backup", "verify", own.location() + "/one.db.zst"))
+                .as(() -> output)
+                .isZero();
         assertThat(run(reader, "backup", "list", own.location())).isEqualTo(ExitCode.TOKEN.number());
 
         RestrictedLocation other = server.newRestrictedLocation();
@@ -143,7 +157,8 @@ class S3PermissionsTest {
         assertThat(run(other, "restore", other.location())).isEqualTo(ExitCode.TOKEN.number());
         assertThat(output).contains("403", "There is no continuous backup under that prefix either");
 
-        Files.writeString(own.credentialsFile(), Files.readString(own.credentialsFile()).replace(S3Server.SECRET_KEY, "wrong"));
+        Files.writeString(
+                own.credentialsFile(), Files.readString(own.credentialsFile()).replace(S3Server.SECRET_KEY, "wrong"));
         assertThat(run(own, "backup", "verify", own.location(), passphrase)).isEqualTo(ExitCode.TOKEN.number());
         assertThat(output).contains("check the access key and the secret key");
     }

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.data;
+package io.quorlite.agent.restore;
 
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.error.AgentException;
@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether the cluster that {@code restore} creates gets the backup's CA or a new one, and reports the result. */
-final class CaChoice {
+public final class CaChoice {
     private final @Nullable ExportedCa kept;
 
     /** Why the backup's CA is not used; empty if it is used or the backup has none. */
@@ -32,7 +32,7 @@ final class CaChoice {
      * @param source the backup as the user named it
      * @throws AgentException if the backup's CA should be used, but has expired or cannot be read
      */
-    static CaChoice of(byte @Nullable [] exported, boolean newCa, NodeSettings node, String source) {
+    public static CaChoice of(byte @Nullable [] exported, boolean newCa, NodeSettings node, String source) {
         if (exported == null) {
             return new CaChoice(null, "");
         }
@@ -50,7 +50,7 @@ final class CaChoice {
         }
     }
 
-    boolean keepsCa() {
+    public boolean keepsCa() {
         return kept != null;
     }
 
@@ -63,7 +63,7 @@ final class CaChoice {
     }
 
     /** Returns the sentences that a dry run prints. */
-    List<String> plan() {
+    public List<String> plan() {
         if (kept != null) {
             return List.of("Would keep the CA in the backup (" + kept.pin() + "), so clients could keep their"
                     + " certificates." + (kept.isRotating() ? " Its CA rotation would continue." : ""));
@@ -74,7 +74,7 @@ final class CaChoice {
     }
 
     /** Returns the sentences about certificates that follow a restore. */
-    List<String> outcome(DataFolder folder) {
+    public List<String> outcome(DataFolder folder) {
         if (kept != null) {
             return List.of(
                     "The cluster kept the CA in the backup (" + kept.pin() + "). Clients can keep their certificates;"

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.data;
+package io.quorlite.agent.restore;
 
 import io.quorlite.agent.backup.BackupInputs;
 import io.quorlite.agent.backup.format.PackedBackup;
@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
  * a converted copy in a private temporary directory. The copy is deleted on close and if the command is interrupted.
  * Not thread-safe.
  */
-final class DecryptedFile implements AutoCloseable {
+public final class DecryptedFile implements AutoCloseable {
     /** The limit for archives inside archives, such as a zipped snapshot that a transfer compressed again. */
     private static final int ARCHIVE_LAYERS_MAX = 3;
 
     private Path file;
     private byte @Nullable [] clusterCa;
+    private long lastRevision;
     private boolean bareEtcdDatabase;
     private Closeable origin = () -> {};
 
@@ -37,16 +38,6 @@ final class DecryptedFile implements AutoCloseable {
 
     private DecryptedFile(Path file) {
         this.file = file;
-    }
-
-    /** Opens a backup or etcd snapshot in any format, but not a bare etcd database. */
-    static DecryptedFile of(Path file, @Nullable Path passphraseFile) throws IOException {
-        return of(file, passphraseFile, false);
-    }
-
-    /** Opens a file, and names its path in errors. */
-    static DecryptedFile of(Path file, @Nullable Path passphraseFile, boolean bareEtcdDatabase) throws IOException {
-        return of(file, passphraseFile, bareEtcdDatabase, file.toString());
     }
 
     /**
@@ -68,11 +59,7 @@ final class DecryptedFile implements AutoCloseable {
             succeeded = true;
             return opened;
         } catch (WrongPassphraseException e) {
-            throw new AgentException(
-                    ExitCode.TOKEN,
-                    "WRONG_PASSPHRASE",
-                    "Cannot decrypt " + source + ": the passphrase in " + passphraseFile + " is wrong.",
-                    "");
+            throw BackupInputs.wrongPassphrase(source, passphraseFile);
         } catch (DamagedBackupException e) {
             throw BackupInputs.corrupt(source, e);
         } catch (InsufficientSpaceException e) {
@@ -92,10 +79,13 @@ final class DecryptedFile implements AutoCloseable {
      * Takes ownership of a temporary directory with a plain backup. Closing the result deletes the directory's tree.
      *
      * @param clusterCa the exported CA that belongs to the backup, or null
+     * @param lastRevision see {@link #lastRevision}
      */
-    static DecryptedFile temporary(TemporaryDirectory directory, Path file, byte @Nullable [] clusterCa) {
+    static DecryptedFile temporary(
+            TemporaryDirectory directory, Path file, byte @Nullable [] clusterCa, long lastRevision) {
         DecryptedFile rebuilt = new DecryptedFile(file);
         rebuilt.clusterCa = clusterCa;
+        rebuilt.lastRevision = lastRevision;
         rebuilt.directory = directory;
         return rebuilt;
     }
@@ -121,8 +111,7 @@ final class DecryptedFile implements AutoCloseable {
         Passphrase passphrase = null;
         if (header.encrypted()) {
             if (passphraseFile == null) {
-                throw new AgentException(
-                        ExitCode.USAGE, "ENCRYPTED", source + " is encrypted.", "Add --passphrase-file FILE.");
+                throw BackupInputs.encrypted(source);
             }
             passphrase = BackupInputs.passphrase(passphraseFile);
         }
@@ -177,17 +166,22 @@ final class DecryptedFile implements AutoCloseable {
         return this;
     }
 
-    Path file() {
+    public Path file() {
         return file;
     }
 
     /** Returns the cluster's exported CA, or null if the backup does not include it. */
-    byte @Nullable [] clusterCa() {
+    public byte @Nullable [] clusterCa() {
         return clusterCa;
     }
 
+    /** Returns the highest revision in the continuous backup, even beyond the selected point; 0 for any other source. */
+    public long lastRevision() {
+        return lastRevision;
+    }
+
     /** Returns whether the file was converted from a copy of etcd's {@code member/snap/db}. */
-    boolean isBareEtcdDatabase() {
+    public boolean isBareEtcdDatabase() {
         return bareEtcdDatabase;
     }
 
@@ -196,8 +190,8 @@ final class DecryptedFile implements AutoCloseable {
         try (Closeable unused = origin) {
             origin = () -> {};
             if (directory != null) {
- directory.close();
- }
+                directory.close();
+            }
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.lifecycle;
+package io.quorlite.agent.restore;
 
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.TextFile;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Checks, before a restore, that the backup's key index fits into the node's JVM heap. The heap size is read from
  * {@code NODE_AGENT_HEAP}, in the service's environment file or else in this process's environment.
  */
-public final class NodeHeap {
+final class NodeHeap {
     private static final String VARIABLE = "NODE_AGENT_HEAP";
     private static final long DEFAULT_BYTES = 1L << 30;
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15})(?:([kmg])i?b?)?", Pattern.CASE_INSENSITIVE);
@@ -31,7 +31,7 @@ public final class NodeHeap {
      *
      * @throws AgentException if the heap is too small
      */
-    public static void requireFits(DataFolder folder, long indexBytes) throws IOException {
+    static void requireFits(DataFolder folder, long indexBytes) throws IOException {
         InstalledService service = InstalledService.of(folder).orElse(null);
         Path file =
                 service == null ? null : Path.of(service.systemd() ? "/etc/default" : "/etc/conf.d", service.name());

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.data;
+package io.quorlite.agent.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -98,7 +98,7 @@ class DecryptedFileTest {
         Path file = Files.createFile(
                 Files.createDirectories(directory.path().resolve("sql")).resolve("backup.db"));
 
-        try (DecryptedFile rebuilt = DecryptedFile.temporary(directory, file, new byte[] {1})) {
+        try (DecryptedFile rebuilt = DecryptedFile.temporary(directory, file, new byte[] {1}, 0)) {
             assertThat(rebuilt.file()).isEqualTo(file);
             assertThat(rebuilt.clusterCa()).containsExactly(1);
         }

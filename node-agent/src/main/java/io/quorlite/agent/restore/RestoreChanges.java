@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.data;
+package io.quorlite.agent.restore;
 
 import io.quorlite.backup.StoreContents;
 import java.util.ArrayList;
@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Describes the effects of a restore beyond keys and leases: on authentication, users, roles and SQL databases. Does no I/O. */
-final class RestoreChanges {
+public final class RestoreChanges {
     private static final int NAMES_SHOWN_MAX = 20;
 
     private RestoreChanges() {}
@@ -16,7 +16,7 @@ final class RestoreChanges {
      * users, roles and SQL databases. If the backup has no authentication data or no SQL databases, the cluster keeps
      * its own.
      */
-    static List<String> ofRunning(StoreContents current, StoreContents backup) {
+    public static List<String> ofRunning(StoreContents current, StoreContents backup) {
         List<String> changes = new ArrayList<>();
         if (backup.authRecorded()) {
             addAuth(current, backup, changes);
@@ -35,7 +35,7 @@ final class RestoreChanges {
      * Returns sentences that tell the operator how restoring a backup on a stopped node changes authentication, users,
      * roles and SQL databases. Such a restore replaces all of the node's data.
      */
-    static List<String> ofStopped(StoreContents current, StoreContents backup) {
+    public static List<String> ofStopped(StoreContents current, StoreContents backup) {
         List<String> changes = new ArrayList<>();
         addAuth(current, backup, changes);
         addDatabases(current, backup, changes);
@@ -85,7 +85,7 @@ final class RestoreChanges {
      * Formats names as a comma-separated list of at most 20, followed by "and N more". Control characters are replaced
      * by {@code ?}, because names such as user names are untrusted input.
      */
-    static String names(List<String> names) {
+    public static String names(List<String> names) {
         int shown = Math.min(names.size(), NAMES_SHOWN_MAX);
         return String.join(", ", names.subList(0, shown)).replaceAll("\\p{Cntrl}", "?")
                 + (shown < names.size() ? " and " + (names.size() - shown) + " more" : "");
