@@ -1,0 +1,59 @@
+package io.quorlite.systemtests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.faults.RunningCommand;
+import io.quorlite.systemtests.fixture.AgentCluster;
+import io.quorlite.systemtests.fixture.AgentNode;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
+import io.quorlite.testing.RealTime;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Kills commands while they have a plaintext copy of an encrypted backup. */
+@Full
+@RealTime
+class KilledBackupCommandTest {
+    @Test
+    void nextCommandDeletesThePlaintextOfAKilledCommand() throws Exception {
+        try (AgentCluster cluster = AgentCluster.of(1)) {
+            AgentNode node = cluster.node(1);
+            String passphrase = "--passphrase-file="
+                    + Files.writeString(cluster.folder().resolve("passphrase"), "correct horse battery\n");
+            Path backups = Files.createDirectory(cluster.folder().resolve("copies"));
+            String backup = backups.resolve("backup.enc").toString();
+
+            killWithPlaintext(node.begin("backup", "create", "-f", backups + "/killed.enc", passphrase), backups);
+            node.ok("backup", "create", "-f", backup, passphrase);
+            assertThat(backups.toFile().list()).containsExactly("backup.enc");
+
+            killWithPlaintext(node.begin("backup", "verify", backup, passphrase), backups);
+            node.ok("backup", "verify", backup, passphrase);
+            assertThat(backups.toFile().list()).containsExactly("backup.enc");
+        }
+    }
+
+    private static void killWithPlaintext(RunningCommand command, Path directory) throws Exception {
+        try {
+            Polling.await("a plaintext copy", () -> hasPlaintext(directory) || !command.isAlive());
+        } finally {
+            command.killAll();
+        }
+        assertThat(hasPlaintext(directory)).as(command.output()).isTrue();
+    }
+
+    private static boolean hasPlaintext(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.anyMatch(file -> Files.isRegularFile(file)
+                    && file.toFile().length() > 0
+                    && !file.toString().endsWith(".enc"));
+        } catch (UncheckedIOException e) {
+            return false; // the command renamed a file during the walk
+        }
+    }
+}
