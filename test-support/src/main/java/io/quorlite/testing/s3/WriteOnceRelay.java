@@ -120,7 +120,10 @@ public final class WriteOnceRelay implements AutoCloseable {
             write(client, "HTTP/1.1 100 Continue\r\n\r\n");
         }
         copy(in, OutputStream.nullOutputStream(), bodyBytes);
-        write(client, "HTTP/1.1 403 Forbidden\r\nContent-Type: application/xml\r\nContent-Length: " + DENIED.length() + "\r\n\r\n" + DENIED);
+        write(
+                client,
+                "HTTP/1.1 403 Forbidden\r\nContent-Type: application/xml\r\nContent-Length: " + DENIED.length()
+                        + "\r\n\r\n" + DENIED);
     }
 
     private boolean isForbidden(String method, URI target) throws IOException, InterruptedException {
