@@ -841,6 +841,39 @@ paths:
               schema: {$ref: '#/components/schemas/BackupSchedule'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/backups/continuous/settings:
+    post:
+      operationId: shareContinuousBackupSettings
+      tags: [Backup and restore]
+      summary: Make this node's values of some settings of the continuous backup the cluster's
+      x-access: operate
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ShareSettingsRequest'}
+      responses:
+        '200':
+          description: The cluster's settings.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SharedSettings'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/backups/continuous/drill:
+    post:
+      operationId: runRestoreDrill
+      tags: [Backup and restore]
+      summary: Restore the continuous backup into a temporary directory, and compare it with the live store
+      x-access: operate
+      responses:
+        '200':
+          description: The drill has succeeded.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DrillProof'}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/restore:
     get:
       operationId: getRestoreProgress
@@ -1869,7 +1902,7 @@ components:
     ContinuousStatus:
       description: The status of the continuous backup.
       type: object
-      required: [target, node, revision, pendingSeconds]
+      required: [target, node, revision, pendingSeconds, timeline]
       properties:
         target:
           type: string
@@ -1894,6 +1927,84 @@ components:
         failure:
           type: string
           description: Why the latest upload failed. Absent if it succeeded.
+        timeline:
+          type: integer
+          description: The number of the cluster's timeline in the target; 0 until the target was reached.
+        settings:
+          type: object
+          additionalProperties: {type: string}
+          description: The cluster's settings that differ from their defaults.
+        nodeProblems:
+          type: array
+          items: {$ref: '#/components/schemas/ContinuousNodeProblem'}
+        drill:
+          $ref: '#/components/schemas/DrillStatus'
+          description: Absent if drills are off and none was run.
+    ContinuousNodeProblem:
+      description: A node that could not upload, or whose passphrase file or clock is wrong.
+      type: object
+      required: [node, problem]
+      properties:
+        node: {type: string}
+        problem: {type: string}
+    DrillStatus:
+      description: The status of the restore drills.
+      type: object
+      required: [everySeconds, revision, node]
+      properties:
+        everySeconds:
+          $ref: '#/components/schemas/Int64'
+          description: The interval, or 0 if no drills are scheduled.
+        proven:
+          type: string
+          format: date-time
+          description: The start of the latest successful drill. Absent if there was none.
+        revision:
+          $ref: '#/components/schemas/Int64'
+          description: The revision that that drill restored.
+        node:
+          type: string
+          description: The node of the latest drill.
+        failure:
+          type: string
+          description: Why the latest drill failed. Absent if it succeeded.
+    DrillProof:
+      description: A successful restore drill.
+      type: object
+      required: [target, timeline, node, revision, hash, segments, databases, millis]
+      properties:
+        target: {type: string}
+        timeline: {type: integer}
+        node: {type: string}
+        revision: {$ref: '#/components/schemas/Int64'}
+        hash:
+          $ref: '#/components/schemas/Int64'
+          description: The hash of the key history, which the restored backup and the live store share.
+        segments:
+          type: integer
+          description: The number of segments that were replayed.
+        databases:
+          type: array
+          items: {type: string}
+        millis:
+          $ref: '#/components/schemas/Int64'
+          description: The duration of the drill.
+    ShareSettingsRequest:
+      description: The configuration keys whose values become the cluster's.
+      type: object
+      properties:
+        keys:
+          type: array
+          items: {type: string}
+    SharedSettings:
+      description: The cluster's settings of the continuous backup.
+      type: object
+      required: [settings]
+      properties:
+        settings:
+          type: object
+          additionalProperties: {type: string}
+          description: The settings that differ from their defaults.
     MemberList:
       description: The members of the cluster.
       type: object

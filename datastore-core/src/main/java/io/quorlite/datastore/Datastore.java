@@ -171,7 +171,16 @@ public final class Datastore implements AutoCloseable {
      * @hidden
      */
     public ChangeFeed openChangeFeed(LongSupplier millis) {
-        return node.openChangeFeed(millis);
+        return openChangeFeed(millis, () -> System.nanoTime() / 1_000_000);
+    }
+
+    /**
+     * Opens the feed of changes with a steady clock, which cannot be set. This method is not API either.
+     *
+     * @hidden
+     */
+    public ChangeFeed openChangeFeed(LongSupplier millis, LongSupplier steadyMillis) {
+        return node.openChangeFeed(millis, steadyMillis);
     }
 
     /**

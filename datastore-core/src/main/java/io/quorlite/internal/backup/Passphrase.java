@@ -116,4 +116,9 @@ public final class Passphrase {
                 .distinct()
                 .toList();
     }
+
+    /** Returns whether both passphrases derive the same keys for new backups. */
+    public boolean isSameAs(Passphrase other) {
+        return text.equals(other.text);
+    }
 }

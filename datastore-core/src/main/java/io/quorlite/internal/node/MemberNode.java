@@ -443,7 +443,7 @@ public final class MemberNode implements AutoCloseable {
     }
 
     /** Opens the feed of changes for a continuous backup. The member must run on a real Raft log. */
-    public ChangeFeed openChangeFeed(LongSupplier millis) {
+    public ChangeFeed openChangeFeed(LongSupplier millis, LongSupplier steadyMillis) {
         return new ChangeFeed(
                 ((RaftReplication) replication()).committedLog(),
                 state,
@@ -453,7 +453,8 @@ public final class MemberNode implements AutoCloseable {
                 },
                 directory,
                 replica::appliedListener,
-                millis);
+                millis,
+                steadyMillis);
     }
 
     public SqlParts sql() {

@@ -111,7 +111,8 @@ public record BackupSettings(
                 S3Settings.of(config, root));
     }
 
-    private static boolean isTrue(Configuration config, Key key) {
+    /** Reads a setting that is true or false. */
+    public static boolean isTrue(Configuration config, Key key) {
         return switch (config.text(key).strip().toLowerCase(Locale.ROOT)) {
             case "true", "on", "yes" -> true;
             case "false", "off", "no", "" -> false;

@@ -74,6 +74,13 @@ public final class Configuration {
         }
     }
 
+    /** Returns this configuration with some settings replaced. */
+    public Configuration with(Map<Key, Setting> replaced) {
+        Map<Key, Setting> all = new EnumMap<>(settings);
+        all.putAll(replaced);
+        return new Configuration(all);
+    }
+
     public Setting get(Key key) {
         return settings.getOrDefault(key, new Setting(key.defaultValue(), "default"));
     }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * node.log, node.log.1     the current and previous log of a background node
  * removed                  why this node is no longer a member
  * peers                    the other members, for the next start
+ * backup-settings          the cluster's settings of the continuous backup, for commands
  * upgrade/                 the progress of an upgrade, and the data for a rollback
  * etcd-command             marks a node that runs as the etcd command
  * etcd-flags               the flags of that command that a return to etcd needs
@@ -151,6 +152,11 @@ public record DataFolder(Path root) {
 
     public Path config() {
         return root.resolve(Configuration.FILE);
+    }
+
+    /** Returns the node's copy of the cluster's settings of the continuous backup. */
+    public Path backupSettings() {
+        return root.resolve("backup-settings");
     }
 
     public Path pki() {

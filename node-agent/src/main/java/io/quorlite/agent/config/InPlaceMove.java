@@ -30,9 +30,9 @@ public final class InPlaceMove {
     private static final String NEW_IN = "in";
 
     /** The names of a node's data and identity, as opposed to its settings, etcd's files and the operator's files. */
-    private static final Pattern NODE_FILES =
-            Pattern.compile("VERSION|identity.*|raft|db|backups|staging|reserve|founding"
-                    + "|removed|peers|cluster-over|upgrade|copy-.*|etcd-command|etcd-takeover|etcd-before-takeover");
+    private static final Pattern NODE_FILES = Pattern.compile(
+            "VERSION|identity.*|raft|db|backups|staging|reserve|founding"
+                    + "|removed|peers|cluster-over|backup-settings|upgrade|copy-.*|etcd-command|etcd-takeover|etcd-before-takeover");
 
     /**
      * The names in a data directory that are never moved: {@code lost+found}, the lock file, the journal of the move,

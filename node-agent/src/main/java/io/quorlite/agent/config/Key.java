@@ -127,6 +127,16 @@ public enum Key {
     BACKUP_CONTINUOUS_INTERVAL("backup.continuous.interval", "", "5s", "how often changes are uploaded, 1s to 10s"),
     BACKUP_CONTINUOUS_RETENTION(
             "backup.continuous.retention", "", "7d", "how far back the continuous backup can restore"),
+    BACKUP_CONTINUOUS_DRILL(
+            "backup.continuous.drill",
+            "",
+            "off",
+            "how often a follower restores the continuous backup to prove it, such as 1d"),
+    BACKUP_CONTINUOUS_CONTINUES(
+            "backup.continuous.continues",
+            "",
+            "",
+            "the ID of a history in the target that this cluster replaces with a new timeline; restore sets it"),
     BACKUP_S3_ENDPOINT(
             "backup.s3.endpoint",
             "",
@@ -251,7 +261,7 @@ public enum Key {
     }
 
     /** Finds a key by path, ignoring case, hyphens and underscores, so that {@code failure-domain} matches too. */
-    static Optional<Key> ofPath(String path) {
+    public static Optional<Key> ofPath(String path) {
         return Arrays.stream(values())
                 .filter(key -> bare(key.path).equals(bare(path)))
                 .findFirst();

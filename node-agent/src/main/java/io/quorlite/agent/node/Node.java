@@ -8,6 +8,7 @@ import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.admin.routes.BackupRoute;
 import io.quorlite.agent.admin.routes.BackupScheduleRoute;
+import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.agent.admin.routes.DefragRoute;
 import io.quorlite.agent.admin.routes.RestoreRoute;
 import io.quorlite.agent.admin.routes.RunningConfiguration;
@@ -132,9 +133,8 @@ final class Node implements AutoCloseable {
         // registered before the client ports, so that it stops after them and uploads the last writes
         ContinuousBackup continuous = register(
                 components,
-                new ContinuousBackup(
-                        store, settings.name(), folder.staging(), () -> Security.exportCa(security, store)));
-        continuous.settings(ContinuousSettings.of(configuration, settings.dataDirectory()));
+                ContinuousBackup.start(
+                        store, settings.name(), folder, configuration, () -> Security.exportCa(security, store)));
         LocalNode local = local(settings, store, security, frontEnd);
         StatusSource status =
                 register(components, new StatusSource(local, frontEnd == null ? null : frontEnd::statusOf));
@@ -179,6 +179,7 @@ final class Node implements AutoCloseable {
                 .add("GET", BackupScheduleRoute.PATH, Access.READ, schedule::show)
                 .add("POST", BackupScheduleRoute.PATH, Access.OPERATE, schedule::change);
         backups.addTo(routes, () -> Security.exportCa(security, store));
+        ContinuousBackupRoutes.add(routes, continuous);
         RestoreRoute.add(
                 routes,
                 store,
@@ -232,7 +233,7 @@ final class Node implements AutoCloseable {
         }
         Consumer<Configuration> backups = settings -> {
             backupScheduler.settings(BackupSettings.of(settings, dataDirectory));
-            continuous.settings(ContinuousSettings.of(settings, dataDirectory));
+            continuous.settings(settings);
         };
         Stream.of(BackupSettings.KEYS, ContinuousSettings.KEYS, S3Settings.KEYS)
                 .flatMap(List::stream)

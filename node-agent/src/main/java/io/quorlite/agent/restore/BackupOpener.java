@@ -33,12 +33,16 @@ import org.jspecify.annotations.Nullable;
  * @param s3 is called only for a source in S3
  */
 public record BackupOpener(
-        @Nullable Path passphraseFile, boolean bareEtcdDatabase, Supplier<S3Settings> s3, Listener listener) {
+        @Nullable Path passphraseFile,
+        boolean bareEtcdDatabase,
+        Supplier<S3Settings> s3,
+        Recovery.Options options,
+        Listener listener) {
     /** A receiver of the progress of a download or a replay. */
     public interface Listener extends Recovery.Listener {
         void downloading(long receivedBytes, long totalBytes);
 
-        void replayed(Recovery.Result result);
+        void replayed(RecoveryPoint point, Recovery.Result result);
 
         /** Reports that a download or a replay has completed or failed. */
         void stepEnded();
@@ -73,10 +77,10 @@ public record BackupOpener(
             }
         }
         try (BackupTarget target = url == null
-                ? BackupTargets.open(Path.of(source).toAbsolutePath())
+                ? BackupTargets.open(Path.of(source).toAbsolutePath().normalize())
                 : BackupTargets.open(url.toString(), s3.get())) {
             if (isContinuous(target, denied)) {
-                return rebuild(list(target), Objects.requireNonNullElse(point, RecoveryPoint.LATEST));
+                return rebuild(target, Objects.requireNonNullElse(point, RecoveryPoint.LATEST));
             }
         }
         if (point != null) {
@@ -121,15 +125,23 @@ public record BackupOpener(
         }
     }
 
-    private DecryptedFile rebuild(Recovery recovery, RecoveryPoint point) throws IOException {
+    private DecryptedFile rebuild(BackupTarget target, RecoveryPoint point) throws IOException {
+        Recovery recovery = list(target);
         Path parent = ScratchSpace.ofSqlite(System.getenv()).directory();
         TemporaryDirectory directory = TemporaryDirectory.in(parent);
         boolean rebuilt = false;
         try {
             Path file = directory.path().resolve("backup.db");
-            listener.replayed(recovery.rebuild(point, file));
-            DecryptedFile opened =
-                    DecryptedFile.temporary(directory, file, recovery.clusterCa(), recovery.lastRevision());
+            Recovery.Result result = recovery.rebuild(point, file);
+            listener.replayed(point, result);
+            String location = target.location("");
+            var source = new BackupContinuation.Source(
+                    location,
+                    BackupTargets.isS3(location) ? s3.get() : null,
+                    passphraseFile,
+                    result,
+                    recovery.lastRevision());
+            DecryptedFile opened = DecryptedFile.temporary(directory, file, recovery.clusterCa(), source);
             rebuilt = true;
             return opened;
         } catch (InsufficientSpaceException e) {
@@ -157,7 +169,7 @@ public record BackupOpener(
         String source = target.location("");
         try {
             return new Recovery(
-                    target, passphraseFile == null ? null : BackupInputs.passphrase(passphraseFile), listener);
+                    target, passphraseFile == null ? null : BackupInputs.passphrase(passphraseFile), listener, options);
         } catch (PassphraseRequiredException e) {
             throw BackupInputs.encrypted(source);
         } catch (NotEncryptedException e) {

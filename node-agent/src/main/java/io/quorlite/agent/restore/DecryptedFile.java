@@ -30,7 +30,7 @@ public final class DecryptedFile implements AutoCloseable {
 
     private Path file;
     private byte @Nullable [] clusterCa;
-    private long lastRevision;
+    private BackupContinuation.@Nullable Source source;
     private boolean bareEtcdDatabase;
     private Closeable origin = () -> {};
 
@@ -79,13 +79,15 @@ public final class DecryptedFile implements AutoCloseable {
      * Takes ownership of a temporary directory with a plain backup. Closing the result deletes the directory's tree.
      *
      * @param clusterCa the exported CA that belongs to the backup, or null
-     * @param lastRevision see {@link #lastRevision}
      */
     static DecryptedFile temporary(
-            TemporaryDirectory directory, Path file, byte @Nullable [] clusterCa, long lastRevision) {
+            TemporaryDirectory directory,
+            Path file,
+            byte @Nullable [] clusterCa,
+            BackupContinuation.@Nullable Source source) {
         DecryptedFile rebuilt = new DecryptedFile(file);
         rebuilt.clusterCa = clusterCa;
-        rebuilt.lastRevision = lastRevision;
+        rebuilt.source = source;
         rebuilt.directory = directory;
         return rebuilt;
     }
@@ -175,9 +177,9 @@ public final class DecryptedFile implements AutoCloseable {
         return clusterCa;
     }
 
-    /** Returns the highest revision in the continuous backup, even beyond the selected point; 0 for any other source. */
-    public long lastRevision() {
-        return lastRevision;
+    /** Returns the continuous backup that the file was rebuilt from, or null for any other source. */
+    public BackupContinuation.@Nullable Source source() {
+        return source;
     }
 
     /** Returns whether the file was converted from a copy of etcd's {@code member/snap/db}. */

@@ -2,6 +2,7 @@ package io.quorlite.agent.restore;
 
 import io.quorlite.agent.admin.routes.RestoreRoute;
 import io.quorlite.agent.backup.BackupInputs;
+import io.quorlite.agent.backup.continuous.UploadState;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
@@ -21,6 +22,7 @@ import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -65,7 +67,9 @@ public final class StoppedRestore {
                     source, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
         }
         NodeHeap.requireFits(folder, facts.indexBytes());
-        oldRevision = Math.max(backup.lastRevision(), readOld(folder, StoppedDirectory::revision, 0L));
+        oldRevision = Math.max(
+                backup.source() == null ? 0 : backup.source().lastRevision(),
+                readOld(folder, StoppedDirectory::revision, 0L));
         others = readOthers(folder);
         oldContents = readOld(
                 folder,
@@ -107,6 +111,22 @@ public final class StoppedRestore {
     /** Returns the other members of the cluster to which the node belonged. */
     public List<Member> others() {
         return others;
+    }
+
+    /** Returns the number of nodes that are expected to join the new cluster: those of the old one, and at least two. */
+    public int joiningNodes() {
+        return Math.max(
+                2,
+                Math.max(
+                        others.size(),
+                        backup.source() == null ? 0 : backup.source().result().nodes() - 1));
+    }
+
+    /** Decides how the new cluster continues a continuous backup. */
+    public BackupContinuation continuation(DataFolder folder, NodeSettings node, boolean wanted) throws IOException {
+        List<SystemRecord> records =
+                readOld(folder, old -> Objects.requireNonNullElse(old.records(), List.of()), List.of());
+        return BackupContinuation.of(backup, folder, node, UploadState.historyIn(records), wanted);
     }
 
     /** Returns the sentences that describe the effects on authentication, users, roles and SQL databases. */

@@ -92,6 +92,25 @@ groups:
           summary: 'The continuous backup of cluster {{ $labels.cluster }} lacks the changes of the last minutes.'
           description: 'Find the cause: node-agent status. Meanwhile, create a backup manually: node-agent backup create.'
 
+      - alert: QuorliteContinuousBackupNodeUnready
+        expr: max by (job, cluster) (quorlite_continuous_backup_unready_nodes) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A node of cluster {{ $labels.cluster }} is not ready for the continuous backup.'
+          description: 'Find the node and the cause: node-agent status. If its passphrase file has changed, keep the old passphrase.'
+
+      - alert: QuorliteContinuousBackupUnproven
+        expr: |
+          max by (job, cluster) (quorlite_continuous_backup_drill_failing) == 1
+            or max by (job, cluster) (
+              time() - quorlite_continuous_backup_proven_timestamp_seconds > 2 * (quorlite_continuous_backup_drill_interval_seconds > 0))
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'No restore drill has recently proven the continuous backup of cluster {{ $labels.cluster }}.'
+          description: 'Find the cause on a follower: node-agent backup drill. Meanwhile, create a backup manually: node-agent backup create.'
+
       - alert: QuorliteBackupTooOld
         expr: |
           max by (job, cluster) (time() - quorlite_backup_last_success_timestamp_seconds)

@@ -98,7 +98,7 @@ class DecryptedFileTest {
         Path file = Files.createFile(
                 Files.createDirectories(directory.path().resolve("sql")).resolve("backup.db"));
 
-        try (DecryptedFile rebuilt = DecryptedFile.temporary(directory, file, new byte[] {1}, 0)) {
+        try (DecryptedFile rebuilt = DecryptedFile.temporary(directory, file, new byte[] {1}, null)) {
             assertThat(rebuilt.file()).isEqualTo(file);
             assertThat(rebuilt.clusterCa()).containsExactly(1);
         }

@@ -25,6 +25,9 @@ tests:
       - {series: 'quorlite_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
       - {series: 'quorlite_continuous_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
       - {series: 'quorlite_continuous_backup_pending_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '12x180'}
+      - {series: 'quorlite_continuous_backup_unready_nodes{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
+      - {series: 'quorlite_continuous_backup_drill_interval_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
+      - {series: 'quorlite_continuous_backup_proven_timestamp_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
       - {series: 'quorlite_continuous_backup_revision{job="etcd-c", cluster="c", instance="n1"}', values: '90+100x180'}
       - {series: 'etcd_debugging_mvcc_current_revision{job="etcd-c", cluster="c", instance="n1"}', values: '100+100x180'}
       - {series: 'quorlite_backup_interval_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '600x180'}
@@ -80,6 +83,9 @@ tests:
       - {series: 'quorlite_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
       - {series: 'quorlite_continuous_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
       - {series: 'quorlite_continuous_backup_pending_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
+      - {series: 'quorlite_continuous_backup_unready_nodes{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
+      - {series: 'quorlite_continuous_backup_drill_interval_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '600x180'}
+      - {series: 'quorlite_continuous_backup_proven_timestamp_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '60x180'}
       - {series: 'quorlite_continuous_backup_revision{job="etcd-c", cluster="c", instance="n1"}', values: '90x180'}
       - {series: 'etcd_debugging_mvcc_current_revision{job="etcd-c", cluster="c", instance="n1"}', values: '100+100x180'}
       - {series: 'quorlite_backup_interval_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '600x180'}
@@ -106,6 +112,8 @@ tests:
           - {labels: '{alertname="QuorliteBackupTooOld"}', value: 1}
           - {labels: '{alertname="QuorliteContinuousBackupFails"}', value: 1}
           - {labels: '{alertname="QuorliteContinuousBackupLags"}', value: 1}
+          - {labels: '{alertname="QuorliteContinuousBackupNodeUnready"}', value: 1}
+          - {labels: '{alertname="QuorliteContinuousBackupUnproven"}', value: 1}
           - {labels: '{alertname="QuorliteCertificateEndsSoon"}', value: 1}
           - {labels: '{alertname="QuorliteAuthorityEndsSoon"}', value: 1}
           - {labels: '{alertname="QuorliteDataDamaged"}', value: 1}

@@ -63,7 +63,7 @@ class BackupRestoredTest {
 
             CommandResult restored =
                     n1.ok("restore", backup.toString(), "--name", n1.name(), "--advertise", n1.address());
-            assertThat(restored.out()).contains("Cluster ", "is ready, with one node", "node-agent join --reset");
+            assertThat(restored.out()).contains("Cluster ", "is ready, with one node", "node-agent join nat1_");
 
             Map<String, Long> stored = n1.stored();
             assertThat(stored).as("all that was acknowledged before").containsAllEntriesOf(before);

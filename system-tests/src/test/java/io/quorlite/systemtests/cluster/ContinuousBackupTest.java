@@ -16,6 +16,7 @@ import io.quorlite.testing.RealTime;
 import io.quorlite.testing.s3.FaultyRelay;
 import io.quorlite.testing.s3.FaultyRelay.Mode;
 import io.quorlite.testing.s3.S3Server;
+import io.quorlite.testing.s3.WriteOnceRelay;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,9 +95,17 @@ class ContinuousBackupTest {
             node.kill();
 
             AgentNode fresh = cluster.node(2);
-            fresh.ok(with(s3, "restore", target, "--name", fresh.name(), "--advertise", fresh.address()));
+            fresh.ok(with(
+                    s3,
+                    "restore",
+                    target,
+                    "--name",
+                    fresh.name(),
+                    "--advertise",
+                    fresh.address(),
+                    "--no-continue-backup"));
             assertThat(fresh.stored()).isEqualTo(acknowledged);
-
+            assertThat(fresh.status().has("continuousBackup")).isFalse();
             fresh.ok(Stream.concat(
                             Stream.of("config", "set", "backup.continuous.target=" + target),
                             s3.settings(s3.endpoint()).stream())
@@ -112,6 +121,93 @@ class ContinuousBackupTest {
                     .contains(
                             "The segment " + segment + " is corrupt", "The last point that can be reached is revision");
         }
+    }
+
+    @Test
+    void clusterSharesItsSettingsAndNeedsNeitherOverwritesNorPermissionsOutsideThePrefix() throws Exception {
+        S3Server s3 = S3Server.shared();
+        S3Server.RestrictedLocation limited = s3.newRestrictedLocation();
+        String target = limited.location();
+        try (AgentCluster cluster = AgentCluster.of(1);
+                WriteOnceRelay relay = s3.writeOnceRelay()) {
+            AgentNode first = cluster.node(1);
+            Files.writeString(first.directory().resolve("secret"), "correct horse battery staple\n");
+            List<String> settings = new ArrayList<>(List.of(
+                    "config",
+                    "set",
+                    "backup.continuous.target=" + target,
+                    "backup.continuous.interval=1s",
+                    "backup.continuous.retention=30d",
+                    "backup.passphraseFile=secret",
+                    "backup.includeCa=true"));
+            settings.addAll(limited.settings(relay.endpoint()));
+            first.ok(settings.toArray(String[]::new));
+            write(first, 10);
+
+            AgentNode second = cluster.node(2);
+            second.joinBy(first);
+            awaitWarning(
+                    first,
+                    "n2 is not ready for the continuous backup: the passphrase file",
+                    second.directory().toString());
+            Path passphrase = Files.copy(
+                    first.directory().resolve("secret"), second.directory().resolve("secret"));
+            write(second, 10);
+            awaitUploaded(second);
+            Waiting.until(
+                    "no warning", LIMIT, () -> !first.run("status").out().contains("not ready for the continuous"));
+            assertThat(second.ok("backup", "drill").out()).contains("equals the live store's");
+            assertThat(second.ok("backup", "list").out()).contains("continuous backup of cluster");
+
+            second.kill();
+            first.kill();
+            AgentNode fresh = cluster.node(3);
+            List<String> restore = new ArrayList<>(List.of(
+                    "restore",
+                    target,
+                    "--passphrase-file",
+                    passphrase.toString(),
+                    "--name",
+                    fresh.name(),
+                    "--advertise",
+                    fresh.address()));
+            restore.addAll(limited.options(relay.endpoint()));
+            assertThat(fresh.ok(restore.toArray(String[]::new)).out())
+                    .contains("kept the CA", "as a new timeline", "node-agent join nat1_");
+            assertThat(fresh.stored()).isEqualTo(acknowledged);
+            write(fresh, 10);
+            awaitTimeline(fresh, 2);
+            assertThat(fresh.status()
+                            .getAsJsonObject("continuousBackup")
+                            .get("settings")
+                            .toString())
+                    .contains("30d", "includeCa");
+
+            fresh.ok("stop");
+            assertThat(fresh.ok("recover", "force-single", "--i-accept-data-loss")
+                            .out())
+                    .contains("continues as a new timeline");
+            awaitTimeline(fresh, 3);
+            assertThat(fresh.ok(
+                                    "backup",
+                                    "verify",
+                                    target,
+                                    "--timeline",
+                                    "1",
+                                    "--passphrase-file",
+                                    passphrase.toString())
+                            .out())
+                    .contains("revision 11 ");
+            assertThat(relay.rejected()).isEmpty();
+        }
+    }
+
+    private void awaitTimeline(AgentNode node, int timeline) throws Exception {
+        Waiting.until("timeline " + timeline, LIMIT, () -> {
+            JsonObject backup = node.status().getAsJsonObject("continuousBackup");
+            return backup != null && backup.get("timeline").getAsInt() == timeline;
+        });
+        awaitUploaded(node);
     }
 
     private void killDuringSlowUpload(AgentNode node, FaultyRelay relay) throws Exception {
@@ -151,7 +247,7 @@ class ContinuousBackupTest {
         long revision = acknowledged.values().stream().max(Long::compare).orElseThrow();
         Waiting.until("the upload of revision " + revision, LIMIT, () -> {
             JsonObject backup = node.status().getAsJsonObject("continuousBackup");
-            return backup.get("revision").getAsLong() == revision && !backup.has("failure");
+            return backup != null && backup.get("revision").getAsLong() >= revision && !backup.has("failure");
         });
     }
 

@@ -69,4 +69,38 @@ class DocsTest {
             assertThat(reader.differences()).isEmpty();
         }
     }
+
+    @Test
+    void allHostsAreGoneRebuildsTheClusterAndItsBackup() throws Exception {
+        assumeTrue(PrivateShell.isAllowed(), "no network of its own (unshare, ip) for this user");
+        try (PrivateShell shell =
+                new PrivateShell(folder, List.of(Launcher.path().getParent(), ETCD))) {
+            for (String command : List.of(
+                    "mkdir backups; echo correct horse battery staple >passphrase",
+                    "node-agent init --data-dir lost --name old --advertise 127.0.0.11",
+                    "node-agent config set --data-dir lost backup.continuous.target=$PWD/backups backup.passphraseFile=$PWD/passphrase"
+                            + " backup.includeCa=true backup.continuous.interval=1s",
+                    "node-agent sql --data-dir lost --create shop -c 'CREATE TABLE item AS SELECT 4711 AS id'",
+                    "node-agent backup drill --data-dir lost",
+                    "node-agent stop --data-dir lost && rm -r lost")) {
+                PrivateShell.Ended ended = shell.run(command);
+                assertThat(ended.exitCode())
+                        .as("%s: %s", command, ended.printed())
+                        .isZero();
+            }
+            PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
+            assertThat(reader.follow(ROOT.resolve("docs/all-hosts-gone.md"))).isEqualTo(5);
+            assertThat(reader.differences()).isEmpty();
+            assertThat(String.join(
+                            "\n",
+                            shell.run("node-agent sql --data-dir n3 shop -c 'SELECT id FROM item'")
+                                    .printed()))
+                    .contains("4711");
+            assertThat(String.join(
+                            "\n",
+                            shell.run("node-agent status --data-dir n2 -o json").printed()))
+                    .containsPattern("backup.continuous.interval\": ?\"1s")
+                    .doesNotContain("W-CONTINUOUS");
+        }
+    }
 }

@@ -166,7 +166,14 @@ class FormerReleaseTest {
         assertThat(target.resolve("bases").resolve(firstBase)).exists();
 
         AgentNode fresh = cluster.node(6);
-        assertThat(fresh.ok("restore", target.toString(), "--name", fresh.name(), "--advertise", fresh.address())
+        assertThat(fresh.ok(
+                                "restore",
+                                target.toString(),
+                                "--name",
+                                fresh.name(),
+                                "--advertise",
+                                fresh.address(),
+                                "--no-continue-backup")
                         .all())
                 .doesNotContain("verified only in part");
         assertThat(fresh.stored()).containsEntry("last", revision).containsAllEntriesOf(source.stored());

@@ -5,5 +5,20 @@ package io.quorlite.internal.backup.changes;
  *
  * @param stateHash the cumulative hash of all changes up to that entry
  * @param millis the member's wall clock at that moment, so no entry up to {@code index} was committed later
+ * @param earliestMillis the time at which the member applied the first entry after the previous mark; 0 if unknown
+ * @param clockOffset the wall clock minus the member's steady clock, which changes only if the wall clock is set
  */
-public record AppliedMark(long index, long term, long revision, long stateHash, long millis) {}
+record AppliedMark(
+        long index, long term, long revision, long stateHash, long millis, long earliestMillis, long clockOffset) {
+    /** Returns this mark as the replacement of the mark before it. */
+    AppliedMark absorbing(AppliedMark previous) {
+        return new AppliedMark(
+                index,
+                term,
+                revision,
+                stateHash,
+                millis,
+                Math.min(earliestMillis, previous.earliestMillis),
+                clockOffset);
+    }
+}

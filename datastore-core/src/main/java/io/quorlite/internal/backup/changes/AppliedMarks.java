@@ -11,7 +11,7 @@ final class AppliedMarks {
     /** The precision of an entry's time. It divides a second, so a restore to a whole second is exact. */
     static final long SLOT_MILLIS = 100;
 
-    /** The maximum number of marks. Beyond it every second mark is dropped, and older entries get less precise times. */
+    /** The maximum number of marks. Beyond it every second mark is dropped, and the remaining marks cover wider ranges of time. */
     static final int MARKS_MAX = 16_384;
 
     private final TreeMap<Long, AppliedMark> marks = new TreeMap<>(); // by log index
@@ -26,16 +26,20 @@ final class AppliedMarks {
         if (mark.index() <= newest.index()) {
             return;
         }
-        if (Math.floorDiv(mark.millis() - 1, SLOT_MILLIS) == Math.floorDiv(newest.millis() - 1, SLOT_MILLIS)) {
+        AppliedMark added = mark;
+        if (newest.earliestMillis() != 0
+                && Math.floorDiv(mark.millis() - 1, SLOT_MILLIS) == Math.floorDiv(newest.millis() - 1, SLOT_MILLIS)) {
             marks.remove(newest.index());
+            added = mark.absorbing(newest);
         }
         if (marks.size() == MARKS_MAX) {
-            List<Long> indexes = new ArrayList<>(marks.keySet());
-            for (int i = 0; i < indexes.size(); i += 2) {
-                marks.remove(indexes.get(i));
+            List<AppliedMark> all = new ArrayList<>(marks.values());
+            for (int i = 0; i < all.size(); i += 2) {
+                marks.remove(all.get(i).index());
+                marks.put(all.get(i + 1).index(), all.get(i + 1).absorbing(all.get(i)));
             }
         }
-        marks.put(mark.index(), mark);
+        marks.put(added.index(), added);
     }
 
     synchronized AppliedMark newest() {
@@ -62,6 +66,11 @@ final class AppliedMarks {
     /** Returns the first mark at or after {@code index}, which must not exceed the index of the newest mark. */
     synchronized AppliedMark covering(long index) {
         return marks.tailMap(index, true).firstEntry().getValue();
+    }
+
+    /** Returns the marks from the one that covers {@code index} on, or only the newest mark if {@code index} is later. */
+    synchronized List<AppliedMark> from(long index) {
+        return List.copyOf(marks.tailMap(Math.min(index, marks.lastKey()), true).values());
     }
 
     /** Drops the marks up to {@code index}, except the newest. */

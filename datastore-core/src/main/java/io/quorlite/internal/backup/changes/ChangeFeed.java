@@ -1,5 +1,8 @@
 package io.quorlite.internal.backup.changes;
 
+import io.quorlite.internal.backup.changes.ChangeFormat.TimedEntry;
+import io.quorlite.internal.backup.changes.EntryTimes.Time;
+import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.CommittedLog;
@@ -7,7 +10,9 @@ import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.replication.CommittedEntry;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +20,9 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -51,31 +59,47 @@ public final class ChangeFeed implements AutoCloseable {
      * A stream that was written.
      *
      * @param lastIndex the last log entry in the stream
-     * @param millis the time of that entry
+     * @param millis the time of the last change
      * @param revision the revision after that entry; for a segment that reached its size limit, possibly a slightly later one
      * @param bytes the size of the snapshot and the entries
+     * @param stateHash the state hash after that entry; null if unknown
+     * @param breaks the clock breaks that a reader of the stream's times must know
      */
-    public record Written(long lastIndex, long millis, long revision, long bytes) {}
+    public record Written(
+            long lastIndex,
+            long millis,
+            long revision,
+            long bytes,
+            @Nullable Long stateHash,
+            List<ClockBreak> breaks) {}
+
+    /** The result of comparing a stored segment with this member's log. */
+    public enum Comparison {
+        SAME,
+        DIFFERENT,
+        /** The log no longer has the segment's last entry. */
+        UNKNOWN
+    }
 
     private final CommittedLog log;
     private final StoreState state;
     private final Snapshotter snapshots;
     private final DataDirectory directory;
     private final Consumer<@Nullable Runnable> appliedListener;
-    private final LongSupplier millis;
+    private final ChangeClock clock;
     private final AppliedMarks marks;
+    private final ChangeCursor unconsumed;
     private volatile boolean closed;
 
-    private long consumedIndex; // guarded by this, as are the following fields
+    private long consumedIndex; // guarded by this, as is the following field
     private long baseIndex = Long.MAX_VALUE; // a base backup in progress needs the entries after this index
-    private long unchangedFrom; // the entries after unchangedFrom and up to unchangedTo hold no client's change
-    private long unchangedTo;
 
     /**
      * Starts to note the times of applied entries.
      *
      * @param appliedListener sets the task that the apply thread runs after each batch, or removes it if given null
      * @param millis the wall clock
+     * @param steadyMillis a clock that cannot be set
      */
     public ChangeFeed(
             CommittedLog log,
@@ -83,40 +107,40 @@ public final class ChangeFeed implements AutoCloseable {
             Snapshotter snapshots,
             DataDirectory directory,
             Consumer<@Nullable Runnable> appliedListener,
-            LongSupplier millis) {
+            LongSupplier millis,
+            LongSupplier steadyMillis) {
         this.log = log;
         this.state = state;
         this.snapshots = snapshots;
         this.directory = directory;
         this.appliedListener = appliedListener;
-        this.millis = millis;
-        this.marks = new AppliedMarks(mark());
-        appliedListener.accept(() -> marks.add(mark()));
+        this.clock = new ChangeClock(log, state, millis, steadyMillis);
+        this.marks = clock.marks;
+        this.unconsumed = new ChangeCursor(log, marks);
+        appliedListener.accept(clock::applied);
     }
 
-    private AppliedMark mark() {
-        StorePosition position = state.position();
-        return new AppliedMark(
-                position.appliedIndex(),
-                position.appliedTerm(),
-                position.revision(),
-                position.stateHash(),
-                millis.getAsLong());
+    public ChangeClock clock() {
+        return clock;
     }
 
     /** Returns the index of the newest applied entry. */
     public long appliedIndex() {
-        if (state.position().appliedIndex() > marks.newest().index()) {
-            marks.add(mark()); // the listener does not run for a snapshot
-        }
-        return marks.newest().index();
+        return clock.newest().index();
+    }
+
+    /** Returns the member's current position, whose revision is visible to readers. */
+    public StorePosition position() {
+        StorePosition position = state.position();
+        state.awaitVisible();
+        return position;
     }
 
     /** Notes that the entries up to {@code index} are backed up, and retains the later ones in the log, within limits. */
     public synchronized void consumed(long index) {
         consumedIndex = index;
         retain();
-        marks.forgetUpTo(Math.min(consumedIndex, baseIndex));
+        clock.forgetUpTo(Math.min(consumedIndex, baseIndex));
     }
 
     private synchronized void retain() {
@@ -136,69 +160,225 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     /**
-     * Returns the time of the first entry after {@code index} that can change the content of a backup, or empty if there is none. An entry
-     * that the log no longer has counts as a change.
+     * Returns the first entry after {@code index} that can change the content of a backup, or empty if there is none. An entry that the log no
+     * longer has counts as a change.
      */
-    public synchronized OptionalLong firstChangeAfter(long index) {
-        if (index < appliedIndex() && !canContinueAfter(index)) {
-            return OptionalLong.of(marks.covering(index + 1).millis());
-        }
-        if (index < unchangedFrom || index > unchangedTo) {
-            unchangedFrom = index;
-            unchangedTo = index;
-        }
-        AppliedMark last = storedAfter(unchangedTo);
-        while (last != null && unchangedTo < last.index()) {
-            CommittedEntry entry = log.read(unchangedTo + 1);
-            if (entry == null || ClientChanges.areIn(entry)) {
-                return OptionalLong.of(marks.covering(unchangedTo + 1).millis());
-            }
-            unchangedTo++;
-        }
-        return OptionalLong.empty();
+    public OptionalLong firstChangeAfter(long index) {
+        return index < appliedIndex() ? unconsumed.firstAfter(index) : OptionalLong.empty();
     }
 
-    private @Nullable AppliedMark storedAfter(long index) {
-        return marks.newestAfter(index, mark -> log.hasStored(mark.index(), mark.term()));
+    /** Returns this member's wall clock at the time when it applied an entry that is not yet consumed. */
+    public long appliedMillis(long index) {
+        return marks.covering(index).millis();
     }
 
     /**
      * Writes a segment that starts after the entry {@code index}. Returns null if there is no later entry. Does not close {@code out}.
      *
      * @param history an ID of the cluster's Raft log; a replay accepts only segments with the ID of its base backup
+     * @param stateHash the state hash after the entry {@code index}, as the previous segment recorded it; null if unknown
+     * @param markWait how long to wait for the leader's time mark, before this member's own times are used
      */
-    public @Nullable Written writeSegment(String history, long index, OutputStream out) throws IOException {
+    public @Nullable Written writeSegment(
+            String history, long index, @Nullable Long stateHash, Duration markWait, OutputStream out)
+            throws IOException {
         if (index >= appliedIndex()) {
             return null;
         }
+        TimeMark recorded = clock.recorded();
         AppliedMark last = awaitStored(marks.newest());
-        DataOutputStream data = begin(out, ChangeFormat.SEGMENT, history);
         long share = directory.staging().toFile().getUsableSpace() / SEGMENT_FREE_SHARE;
-        return writeEntries(index, last, Math.max(1, Math.min(SEGMENT_BYTES_MAX, share)), data);
+        Range range = new Range(index, last, recorded);
+        range.scan(index, Math.max(1, Math.min(SEGMENT_BYTES_MAX, share)), markWait);
+        return range.write(stateHash, begin(out, ChangeFormat.SEGMENT, history));
     }
 
-    /** Writes a base backup, throttled while clients are writing. Only one call may be in progress. Does not close {@code out}. */
-    public Written writeBase(String history, OutputStream out) throws IOException {
+    /**
+     * Writes a base backup, throttled while clients are writing. Only one call may be in progress. Does not close {@code out}.
+     *
+     * @param markWait see {@link #writeSegment}
+     */
+    public Written writeBase(String history, Duration markWait, OutputStream out) throws IOException {
         Path copy = directory.staging().resolve("base-backup-" + System.nanoTime());
-        retainForBase(appliedIndex());
+        TimeMark recorded = awaitMarkOf(history, markWait);
+        long markedIndex = recorded == null ? Long.MAX_VALUE : recorded.last().index();
+        retainForBase(log.isCompacted(markedIndex) ? appliedIndex() : Math.min(markedIndex, appliedIndex()));
         try {
             Files.deleteIfExists(copy);
             long index = snapshots.copyTo(copy);
             // The SQL databases were copied after the keys. The entries up to now bring all of them to the same index.
             state.awaitVisible();
-            marks.add(mark());
-            AppliedMark last = marks.newest();
+            AppliedMark last = clock.newest();
+            Range range = new Range(index, index < last.index() ? awaitStored(last) : last, recorded);
+            if (markedIndex > index || log.isCompacted(markedIndex + 1)) {
+                range.lastChange = index; // the snapshot may have changes without a time
+                range.scan(index, Long.MAX_VALUE, markWait);
+            } else {
+                range.scan(markedIndex, Long.MAX_VALUE, markWait);
+            }
             DataOutputStream data = begin(out, ChangeFormat.BASE, history);
             long bytes = Files.size(copy);
             data.writeLong(bytes);
             transfer(copy, data);
-            Written entries =
-                    writeEntries(index, index < last.index() ? awaitStored(last) : last, Long.MAX_VALUE, data);
-            return new Written(last.index(), last.millis(), last.revision(), bytes + entries.bytes());
+            Written entries = range.write(null, data);
+            return new Written(
+                    last.index(),
+                    entries.millis(),
+                    last.revision(),
+                    bytes + entries.bytes(),
+                    last.stateHash(),
+                    entries.breaks());
         } finally {
             retainForBase(Long.MAX_VALUE);
             Files.deleteIfExists(copy);
         }
+    }
+
+    /** Returns the newest time mark of this history, or null if the leader writes none in time, as a leader of release 0.3 does. */
+    private @Nullable TimeMark awaitMarkOf(String history, Duration wait) throws IOException {
+        long endNanos = System.nanoTime() + wait.toNanos();
+        do {
+            TimeMark recorded = clock.recorded();
+            if (recorded != null && recorded.history().equals(history)) {
+                return recorded;
+            }
+            requireOpen();
+            LockSupport.parkNanos(POLL_NANOS);
+        } while (System.nanoTime() - endNanos < 0);
+        return null;
+    }
+
+    /** The entries of one stream. The log is read twice, because an entry's time is in a later entry. */
+    private final class Range {
+        private final long after;
+        private final AppliedMark last;
+        private final @Nullable TimeMark recorded; // applied before last
+        private final EntryTimes times = new EntryTimes();
+        private long lastIndex;
+        private long lastChange; // 0 if the range has no client's change
+
+        Range(long after, AppliedMark last, @Nullable TimeMark recorded) {
+            this.after = after;
+            this.last = last;
+            this.recorded = recorded;
+            this.lastIndex = last.index();
+        }
+
+        /** Reads the entries after {@code from}, until the range is complete and its last change has a time. */
+        void scan(long from, long bytesMax, Duration markWait) throws IOException {
+            long bytes = 0;
+            long index = from;
+            if (index < lastIndex) {
+                var unused = awaitStored(last);
+            }
+            while (index < lastIndex) {
+                CommittedEntry entry = read(++index);
+                List<Proposal> proposals = ClientChanges.proposalsOf(entry);
+                TimeMark.in(proposals).forEach(times::add);
+                lastChange = ClientChanges.areIn(proposals) ? index : lastChange;
+                bytes += entry.data().length;
+                lastIndex = bytes >= bytesMax ? index : lastIndex;
+            }
+            long endNanos = System.nanoTime() + markWait.toNanos();
+            long storedIndex = index;
+            while (times.coveredIndex() < lastChange && !log.isCompacted(index + 1)) {
+                if (index < storedIndex) {
+                    TimeMark.in(ClientChanges.proposalsOf(read(++index))).forEach(times::add);
+                    continue;
+                }
+                AppliedMark stored = marks.newestAfter(index, mark -> log.hasStored(mark.index(), mark.term()));
+                if (System.nanoTime() - endNanos > 0) {
+                    return;
+                } else if (stored == null) {
+                    requireOpen();
+                    LockSupport.parkNanos(POLL_NANOS);
+                } else {
+                    storedIndex = stored.index();
+                }
+            }
+        }
+
+        Written write(@Nullable Long predecessorHash, DataOutputStream out) throws IOException {
+            ChangeFormat.Writer writer = new ChangeFormat.Writer(out);
+            long millis = endMillis();
+            long bytes = 0;
+            for (long index = after + 1; index <= lastIndex; index++) {
+                CommittedEntry entry = read(index);
+                // the entries after the last change do not alter the data, so they need no later time
+                Time time = index > lastChange ? new Time(millis, ChangeFormat.EXACT) : timeOf(index, entry.term());
+                writer.write(new TimedEntry(
+                        entry,
+                        time.millis(),
+                        time.earliestMillis(),
+                        hashAfter(index),
+                        index == after + 1 ? predecessorHash : null));
+                bytes += entry.data().length;
+            }
+            writer.end();
+            return new Written(
+                    lastIndex, millis, ownMark(lastIndex).revision(), bytes, hashAfter(lastIndex), times.breaks());
+        }
+
+        /** Returns the time since which the data has been as it is after the range, by the clock that applies at the range's end. */
+        private long endMillis() {
+            long millis = lastChange == 0 && recorded != null
+                    ? recorded.last().millis()
+                    : timeOf(lastChange == 0 ? lastIndex : lastChange, 0).millis();
+            for (ClockBreak one : times.breaks()) {
+                millis = one.index() > lastChange && one.index() <= lastIndex ? one.afterMillis() : millis;
+            }
+            return millis;
+        }
+
+        private Time timeOf(long index, long term) {
+            Time marked = times.of(index, term);
+            return marked != null ? marked : clock.own(index, ownMark(index));
+        }
+
+        private @Nullable Long hashAfter(long index) {
+            AppliedMark mark = ownMark(index);
+            return mark.index() == index ? mark.stateHash() : null;
+        }
+
+        private AppliedMark ownMark(long index) {
+            AppliedMark mark = marks.covering(index);
+            return mark.index() > last.index() ? last : mark; // a later batch may have replaced the last mark
+        }
+    }
+
+    /**
+     * Compares a stored segment with the entries that this member has applied. Every process gives its commands random IDs, so two logs that have
+     * the same commands at an index have the same entries before it.
+     */
+    public Comparison compare(InputStream segment) throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(segment, BUFFER_BYTES));
+        var unused = ChangeFormat.readHeader(in, ChangeFormat.SEGMENT);
+        AppliedMark last = clock.newest();
+        long lastIndex =
+                log.isCompacted(last.index()) ? last.index() : awaitStored(last).index();
+        Comparison result = Comparison.UNKNOWN;
+        ChangeFormat.Reader reader = new ChangeFormat.Reader(in);
+        for (TimedEntry next = reader.next(); next != null; next = reader.next()) {
+            CommittedEntry stored = next.entry();
+            if (stored.index() > lastIndex) {
+                return Comparison.DIFFERENT;
+            }
+            CommittedEntry own = log.isCompacted(stored.index()) ? null : log.read(stored.index());
+            if (own != null && (own.term() != stored.term() || !Arrays.equals(own.data(), stored.data()))) {
+                return Comparison.DIFFERENT;
+            }
+            result = own == null ? Comparison.UNKNOWN : Comparison.SAME;
+        }
+        return result;
+    }
+
+    private CommittedEntry read(long index) throws IOException {
+        requireOpen();
+        CommittedEntry entry = log.read(index);
+        if (entry == null) {
+            throw missing(index);
+        }
+        return entry;
     }
 
     private void transfer(Path file, OutputStream out) throws IOException {
@@ -239,27 +419,6 @@ public final class ChangeFeed implements AutoCloseable {
                         identity.name(),
                         Objects.requireNonNullElse(version, "development")));
         return data;
-    }
-
-    private Written writeEntries(long after, AppliedMark last, long bytesMax, DataOutputStream out) throws IOException {
-        long index = after;
-        long bytes = 0;
-        AppliedMark mark = last;
-        while (index < last.index() && bytes < bytesMax) {
-            requireOpen();
-            CommittedEntry entry = log.read(++index);
-            if (entry == null) {
-                throw missing(index);
-            }
-            mark = marks.covering(index);
-            if (mark.index() > last.index()) {
-                mark = last; // a later batch has replaced the last mark
-            }
-            ChangeFormat.writeEntry(out, entry, mark);
-            bytes += entry.data().length;
-        }
-        ChangeFormat.writeEnd(out);
-        return new Written(index, mark.millis(), mark.revision(), bytes);
     }
 
     private static IOException missing(long index) {

@@ -17,6 +17,13 @@ import org.jspecify.annotations.Nullable;
  * origin   cluster id, history id, cluster name, member name, version
  * entries  for each: 1, or 2 and the state hash after the entry; index, term, time, length, commands. Then 0.
  * </pre>
+ *
+ * <p>A record with the index 0 is a <em>note</em>, whose term is its kind. Release 0.3 skips notes as entries that it has already applied.
+ *
+ * <pre>
+ * kind 1   the state hash after the entry that precedes the stream's first entry
+ * kind 2   in the place of the time, the value of {@link TimedEntry#earliestMillis} for the following entries
+ * </pre>
  */
 final class ChangeFormat {
     static final String SEGMENT = "quorlite-segment 1";
@@ -26,6 +33,18 @@ final class ChangeFormat {
     private static final int ENTRY = 1;
     private static final int ENTRY_WITH_HASH = 2;
 
+    /** The kind of note that chains a segment to its predecessor. */
+    static final long PREDECESSOR = 1;
+
+    /** The kind of note that says how precise the times of the following entries are. */
+    static final long PRECISION = 2;
+
+    /** The precision of a time that the leader noted as the entry committed. */
+    static final long EXACT = -1;
+
+    /** The precision of a time at which the uploader applied the entry, possibly late. Applies until the first note. */
+    static final long BY_UPLOADER = -2;
+
     private ChangeFormat() {}
 
     /**
@@ -33,16 +52,26 @@ final class ChangeFormat {
      *
      * @param history an ID of the Raft log, which differs between two clusters that have the same cluster ID
      */
-    record Origin(long clusterId, String history, String clusterName, String member, String version) {}
+    record Origin(long clusterId, String history, String clusterName, String member, String version) {
+        boolean isSameLog(Origin other) {
+            return clusterId == other.clusterId && history.equals(other.history);
+        }
+    }
 
     /**
      * A log entry in a stream.
      *
-     * @param millis a time at which the entry had been applied
+     * @param millis a time at which the entry had been committed
+     * @param earliestMillis {@link #EXACT}, {@link #BY_UPLOADER}, or a time before which the entry was not committed, which may be 0
      * @param stateHash the member's state hash after the entry; null if it was not recorded
+     * @param predecessorHash the state hash before the entry; null if it was not recorded
      */
     record TimedEntry(
-            CommittedEntry entry, long millis, @Nullable Long stateHash) {}
+            CommittedEntry entry,
+            long millis,
+            long earliestMillis,
+            @Nullable Long stateHash,
+            @Nullable Long predecessorHash) {}
 
     static void writeHeader(DataOutputStream out, String format, Origin origin) throws IOException {
         out.writeUTF(format);
@@ -62,44 +91,77 @@ final class ChangeFormat {
         return new Origin(in.readLong(), in.readUTF(), in.readUTF(), in.readUTF(), in.readUTF());
     }
 
-    /** Writes an entry, with the time of {@code mark}, the first mark at or after the entry. */
-    static void writeEntry(DataOutputStream out, CommittedEntry entry, AppliedMark mark) throws IOException {
-        if (mark.index() == entry.index()) {
-            out.writeByte(ENTRY_WITH_HASH);
-            out.writeLong(mark.stateHash());
-        } else {
-            out.writeByte(ENTRY);
+    /** Writes the entries of one stream. Not thread-safe. */
+    static final class Writer {
+        private final DataOutputStream out;
+        private long precision = BY_UPLOADER;
+
+        Writer(DataOutputStream out) {
+            this.out = out;
         }
-        out.writeLong(entry.index());
-        out.writeLong(entry.term());
-        out.writeLong(mark.millis());
-        out.writeInt(entry.data().length);
-        out.write(entry.data());
+
+        void write(TimedEntry timed) throws IOException {
+            if (timed.predecessorHash != null) {
+                write(new CommittedEntry(0, PREDECESSOR, new byte[0]), 0, timed.predecessorHash);
+            }
+            if (timed.earliestMillis != precision) {
+                precision = timed.earliestMillis;
+                write(new CommittedEntry(0, PRECISION, new byte[0]), precision, null);
+            }
+            write(timed.entry, timed.millis, timed.stateHash);
+        }
+
+        private void write(CommittedEntry entry, long millis, @Nullable Long stateHash) throws IOException {
+            out.writeByte(stateHash == null ? ENTRY : ENTRY_WITH_HASH);
+            if (stateHash != null) {
+                out.writeLong(stateHash);
+            }
+            out.writeLong(entry.index());
+            out.writeLong(entry.term());
+            out.writeLong(millis);
+            out.writeInt(entry.data().length);
+            out.write(entry.data());
+        }
+
+        void end() throws IOException {
+            out.writeByte(END);
+            out.flush();
+        }
     }
 
-    static void writeEnd(DataOutputStream out) throws IOException {
-        out.writeByte(END);
-        out.flush();
-    }
+    /** Reads the entries of one stream. Not thread-safe. */
+    static final class Reader {
+        private final DataInputStream in;
+        private long precision = BY_UPLOADER;
 
-    /** Reads the next entry, or returns null after the last one. */
-    static @Nullable TimedEntry readEntry(DataInputStream in) throws IOException {
-        int kind = in.readUnsignedByte();
-        if (kind == END) {
+        Reader(DataInputStream in) {
+            this.in = in;
+        }
+
+        /** Reads the next entry, or returns null after the last one. */
+        @Nullable TimedEntry next() throws IOException {
+            Long predecessorHash = null;
+            for (int kind = in.readUnsignedByte(); kind != END; kind = in.readUnsignedByte()) {
+                if (kind != ENTRY && kind != ENTRY_WITH_HASH) {
+                    throw new DamagedBackupException("it has a record of the unknown type " + kind);
+                }
+                Long stateHash = kind == ENTRY_WITH_HASH ? in.readLong() : null;
+                long index = in.readLong();
+                long term = in.readLong();
+                long millis = in.readLong();
+                int length = in.readInt();
+                byte[] data = in.readNBytes(Math.max(0, length));
+                if (data.length != length) {
+                    throw new EOFException();
+                }
+                if (index != 0) {
+                    return new TimedEntry(
+                            new CommittedEntry(index, term, data), millis, precision, stateHash, predecessorHash);
+                }
+                predecessorHash = term == PREDECESSOR ? stateHash : predecessorHash;
+                precision = term == PRECISION ? millis : precision;
+            }
             return null;
         }
-        if (kind != ENTRY && kind != ENTRY_WITH_HASH) {
-            throw new DamagedBackupException("it has a record of the unknown type " + kind);
-        }
-        Long stateHash = kind == ENTRY_WITH_HASH ? in.readLong() : null;
-        long index = in.readLong();
-        long term = in.readLong();
-        long millis = in.readLong();
-        int length = in.readInt();
-        byte[] data = in.readNBytes(Math.max(0, length));
-        if (data.length != length) {
-            throw new EOFException();
-        }
-        return new TimedEntry(new CommittedEntry(index, term, data), millis, stateHash);
     }
 }

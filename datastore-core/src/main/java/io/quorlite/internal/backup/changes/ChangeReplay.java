@@ -14,6 +14,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.jdbc.session.internal.LargeStack;
+import io.quorlite.system.SystemRecord;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -24,6 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +38,32 @@ public final class ChangeReplay implements AutoCloseable {
 
     private final Path database;
     private final OfflineReplica replica;
+    private final Throttle throttle;
+    private final boolean pastMismatch;
     private Origin origin;
     private long millis;
-    private @Nullable String divergence;
+    private @Nullable String mismatch;
+    private @Nullable Omitted omitted;
 
-    private ChangeReplay(Path database, Origin origin, long millis) throws IOException {
+    private boolean segmentVerified = true; // whether a hash of the latest segment has matched
+    private boolean changedSinceGood;
+    private long goodRevision;
+    private long goodMillis;
+
+    /**
+     * The first change that a replay to a time has omitted.
+     *
+     * @param earliestMillis the start of the range up to {@code millis} in which the change was committed; {@code Long.MAX_VALUE} if
+     *     {@code millis} is precise
+     * @param byUploader whether the times are those at which the uploader applied the change, which may be late
+     */
+    public record Omitted(long earliestMillis, long millis, boolean byUploader) {}
+
+    private ChangeReplay(Path database, Origin origin, boolean pastMismatch, Throttle throttle) throws IOException {
         this.database = database;
         this.origin = origin;
-        this.millis = millis;
+        this.pastMismatch = pastMismatch;
+        this.throttle = throttle;
         this.replica = new OfflineReplica(database, origin.clusterId());
     }
 
@@ -51,25 +72,30 @@ public final class ChangeReplay implements AutoCloseable {
      *
      * @param directory an empty, private directory, which the caller deletes after {@link #close}
      * @param millis the time of the base backup
+     * @param pastMismatch whether to continue after a state hash has differed
      * @throws DamagedBackupException if the base backup is corrupt
      */
-    public static ChangeReplay from(InputStream base, long millis, Path directory) throws IOException {
+    public static ChangeReplay from(
+            InputStream base, long millis, Path directory, boolean pastMismatch, Throttle throttle) throws IOException {
         DataInputStream in = buffered(base);
         return guarded(() -> {
             Origin origin = ChangeFormat.readHeader(in, ChangeFormat.BASE);
             Path snapshot = directory.resolve("snapshot");
-            receive(in, snapshot, directory);
-            ChangeReplay replay = new ChangeReplay(directory.resolve("replay.db"), origin, millis);
+            receive(in, snapshot, directory, throttle);
+            ChangeReplay replay = new ChangeReplay(directory.resolve("replay.db"), origin, pastMismatch, throttle);
             boolean loaded = false;
             try {
                 replay.replica.install(snapshot);
                 var unused = replay.applyEntries(in, RecoveryPoint.LATEST);
                 replay.millis = millis;
+                replay.noteGood();
                 if (in.read() >= 0) {
                     throw new DamagedBackupException("it continues after its end");
                 }
                 loaded = true;
                 return replay;
+            } catch (HashMismatchException e) {
+                throw new DamagedBackupException(String.valueOf(e.getMessage()));
             } finally {
                 if (!loaded) {
                     replay.close();
@@ -78,7 +104,8 @@ public final class ChangeReplay implements AutoCloseable {
         });
     }
 
-    private static void receive(DataInputStream in, Path snapshot, Path directory) throws IOException {
+    private static void receive(DataInputStream in, Path snapshot, Path directory, Throttle throttle)
+            throws IOException {
         long bytes = in.readLong();
         // the databases, and the backup that is made from them
         DatabaseCopies.requireSpace(2 * bytes, directory);
@@ -88,54 +115,131 @@ public final class ChangeReplay implements AutoCloseable {
                 int length = (int) Math.min(left, buffer.length);
                 in.readFully(buffer, 0, length);
                 out.write(buffer, 0, length);
+                throttle.step();
             }
         }
     }
 
     /**
-     * Applies the new entries of a segment, up to {@code point}. Returns whether {@code point} was reached, after which no further segment may
-     * be applied.
+     * Applies the new entries of a segment, up to {@code point}. Returns whether {@code point} was reached, after which only segments with
+     * other times for the same entries may be applied.
      *
      * @param segment a stream whose integrity the caller has already verified, because this method may stop before its end
      * @throws DamagedBackupException if the segment does not continue the entries applied so far
+     * @throws HashMismatchException if the state differs from one that the segment has recorded
      */
     public boolean apply(InputStream segment, RecoveryPoint point) throws IOException {
         DataInputStream in = buffered(segment);
         return guarded(() -> {
             Origin writer = ChangeFormat.readHeader(in, ChangeFormat.SEGMENT);
-            if (writer.clusterId() != origin.clusterId() || !writer.history().equals(origin.history())) {
+            if (!writer.isSameLog(origin)) {
                 throw new DamagedBackupException("it belongs to another cluster than the base backup");
             }
             origin = writer;
+            segmentVerified = false;
             return applyEntries(in, point);
         });
     }
 
     private boolean applyEntries(DataInputStream in, RecoveryPoint point) throws IOException {
-        for (TimedEntry next = ChangeFormat.readEntry(in); next != null; next = ChangeFormat.readEntry(in)) {
+        omitted = null;
+        ChangeFormat.Reader reader = new ChangeFormat.Reader(in);
+        for (TimedEntry next = reader.next(); next != null; next = reader.next()) {
             long index = next.entry().index();
-            if (index <= appliedIndex()) {
-                continue; // segments overlap with the base backup, and with each other after a takeover
-            }
-            if (index != appliedIndex() + 1) {
+            if (index > appliedIndex() + 1) {
                 throw new DamagedBackupException(
                         "it has log entry " + index + " directly after entry " + appliedIndex());
             }
-            if (next.millis() > point.millis()) {
-                return true;
+            // segments overlap with the base backup, and with each other after a takeover
+            if (index > appliedIndex()) {
+                if (!verify(next.predecessorHash(), point) || !applyNew(next, point)) {
+                    return true;
+                }
             }
-            replica.apply(next.entry(), point.revision());
-            millis = next.millis();
-            if (revision() >= point.revision()) {
+            if (index == appliedIndex() && !verify(next.stateHash(), point)) {
                 return true;
-            }
-            Long expected = next.stateHash();
-            if (expected != null && expected != replica.position().stateHash() && divergence == null) {
-                divergence = "after log entry " + index + ", the replayed data differs from the data that "
-                        + origin.member() + " had";
             }
         }
         return false;
+    }
+
+    /** Applies the next entry unless it is after {@code point}. Returns whether the replay continues. */
+    private boolean applyNew(TimedEntry next, RecoveryPoint point) throws IOException {
+        if (point.excludes(next.entry().index(), next.millis()) && ClientChanges.areIn(next.entry())) {
+            long earliest = next.earliestMillis();
+            omitted = earliest >= 0
+                    ? new Omitted(Math.max(earliest, millis), next.millis(), false)
+                    : new Omitted(Long.MAX_VALUE, next.millis(), earliest == ChangeFormat.BY_UPLOADER);
+            return false;
+        }
+        if (replica.apply(next.entry(), point.revision())) {
+            millis = next.millis();
+            changedSinceGood = true;
+        }
+        throttle.step();
+        if (revision() < point.revision()) {
+            return true;
+        }
+        // the hash differs if the entry has commands after the wanted revision
+        segmentVerified |= Objects.equals(next.stateHash(), replica.position().stateHash());
+        return false;
+    }
+
+    /** Compares the state with a recorded hash. Returns false if the hash differs, but {@code point} needs nothing after the last good state. */
+    private boolean verify(@Nullable Long expected, RecoveryPoint point) throws HashMismatchException {
+        if (expected == null || mismatch != null) {
+            return true;
+        }
+        if (expected == replica.position().stateHash()) {
+            noteGood();
+            return true;
+        }
+        if (!changedSinceGood && covers(point)) {
+            return false;
+        }
+        String problem = "after log entry " + appliedIndex() + ", the replayed data differs from the data that "
+                + origin.member() + " had";
+        if (!pastMismatch) {
+            throw new HashMismatchException(problem, goodRevision, goodMillis);
+        }
+        mismatch = problem;
+        return true;
+    }
+
+    private void noteGood() {
+        segmentVerified = true;
+        changedSinceGood = false;
+        goodRevision = revision();
+        goodMillis = millis;
+    }
+
+    /** Returns whether the last applied change is not before {@code point}. */
+    public boolean covers(RecoveryPoint point) {
+        return appliedIndex() >= point.lastIndex()
+                || (appliedIndex() >= point.firstIndex() && point.millis() <= millis);
+    }
+
+    /**
+     * Returns whether the state at {@code point} is known to belong to one history. If not, the replay has stopped in a segment before any of that
+     * segment's hashes, and only a second replay to the segment's end can tell.
+     */
+    public boolean isVerified(RecoveryPoint point) {
+        return segmentVerified || mismatch != null || (!changedSinceGood && covers(point));
+    }
+
+    /** Returns the change at which the latest segment stopped, or null if the segment ended otherwise. */
+    public @Nullable Omitted omitted() {
+        return omitted;
+    }
+
+    /** Returns the ID of the Raft log. */
+    public String history() {
+        return origin.history();
+    }
+
+    /** Returns the system records of the replayed state whose names start with {@code prefix}. */
+    public List<SystemRecord> records(String prefix) {
+        return replica.records(prefix);
     }
 
     public long appliedIndex() {
@@ -146,17 +250,17 @@ public final class ChangeReplay implements AutoCloseable {
         return replica.position().revision();
     }
 
-    /** Returns the time of the last applied entry. */
+    /** Returns the time of the last applied change. */
     public long millis() {
         return millis;
     }
 
     /** Describes the first difference between the replayed state and a state hash in the streams, or returns null if there was none. */
-    public @Nullable String divergence() {
-        return divergence;
+    public @Nullable String mismatch() {
+        return mismatch;
     }
 
-    /** Ends the replay, and writes its state as a backup file whose creation time is that of the last applied entry. */
+    /** Ends the replay, and writes its state as a backup file whose creation time is that of the last applied change. */
     public Backup finish(Path file) throws IOException {
         StorePosition position = replica.position();
         return guarded(() -> {
@@ -168,10 +272,10 @@ public final class ChangeReplay implements AutoCloseable {
                     origin.member(),
                     position.revision(),
                     position.compactRevision(),
-                    StoreFile.hash(database, Throttle.none()).hash(),
+                    StoreFile.hash(database, throttle).hash(),
                     origin.version(),
                     Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS));
-            return BackupFiles.write(database, DatabaseFiles.sqlDirectory(database), file, backup, Throttle.none());
+            return BackupFiles.write(database, DatabaseFiles.sqlDirectory(database), file, backup, throttle);
         });
     }
 

@@ -3,8 +3,10 @@ package io.quorlite.internal.backup.changes;
 import io.quorlite.auth.AuthState;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
+import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.replication.CommittedEntry;
+import java.util.List;
 
 /** Separates the log entries that can change the content of a backup from the cluster's own upkeep. */
 final class ClientChanges {
@@ -12,8 +14,15 @@ final class ClientChanges {
 
     /** Returns whether an entry can change keys, leases, users, roles or SQL databases. */
     static boolean areIn(CommittedEntry entry) {
-        return entry.data().length > 0
-                && CommandCodec.decode(entry.data()).stream().anyMatch(proposal -> isChange(proposal.command()));
+        return areIn(proposalsOf(entry));
+    }
+
+    static boolean areIn(List<Proposal> proposals) {
+        return proposals.stream().anyMatch(proposal -> isChange(proposal.command()));
+    }
+
+    static List<Proposal> proposalsOf(CommittedEntry entry) {
+        return entry.data().length == 0 ? List.of() : CommandCodec.decode(entry.data());
     }
 
     private static boolean isChange(Command command) {

@@ -1,7 +1,6 @@
 package io.quorlite.internal.backup.changes;
 
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.kv.proposal.CommandCost;
 import io.quorlite.internal.kv.state.StoreSnapshots;
@@ -18,6 +17,7 @@ import io.quorlite.internal.statemachine.KvStateMachine;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.replication.CommittedEntry;
+import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,17 +51,21 @@ final class OfflineReplica implements AutoCloseable {
         finishStep();
     }
 
+    List<SystemRecord> records(String prefix) {
+        return state.records().list(prefix);
+    }
+
     StorePosition position() {
         return state.position();
     }
 
     /**
-     * Applies an entry.
+     * Applies an entry, and returns whether it has a {@linkplain ClientChanges client's change}.
      *
      * @param revisionMax the remaining commands of the entry are skipped after this revision is reached, and the replica then accepts no
      *     further entry
      */
-    void apply(CommittedEntry entry, long revisionMax) throws IOException {
+    boolean apply(CommittedEntry entry, long revisionMax) throws IOException {
         Effects effects = new Effects(entry, revisionMax);
         state.write(effects);
         for (Outcome.CommitGroupOrdered ordered : effects.groups) {
@@ -78,6 +82,7 @@ final class OfflineReplica implements AutoCloseable {
         if (effects.compacts || effects.restores || !effects.groups.isEmpty()) {
             finishStep();
         }
+        return effects.changesData;
     }
 
     /** Completes an online restore, and deletes the data that it replaced. */
@@ -141,6 +146,7 @@ final class OfflineReplica implements AutoCloseable {
         private final CommittedEntry entry;
         private final long revisionMax;
         private final List<Outcome.CommitGroupOrdered> groups = new ArrayList<>();
+        private boolean changesData;
         private boolean changesDatabases;
         private boolean restores;
         private boolean compacts;
@@ -157,7 +163,8 @@ final class OfflineReplica implements AutoCloseable {
 
         @Override
         public void write(Store store, KvStateMachine machine) {
-            List<Proposal> proposals = entry.data().length == 0 ? List.of() : CommandCodec.decode(entry.data());
+            List<Proposal> proposals = ClientChanges.proposalsOf(entry);
+            changesData = ClientChanges.areIn(proposals);
             long sqlChanges = machine.sqlChanges();
             store.begin();
             for (Proposal proposal : proposals) {

@@ -8,7 +8,7 @@ class AppliedMarksTest {
     private final AppliedMarks marks = new AppliedMarks(mark(10, 500));
 
     private static AppliedMark mark(long index, long millis) {
-        return new AppliedMark(index, 1, index, 0, millis);
+        return new AppliedMark(index, 1, index, 0, millis, millis, 0);
     }
 
     @Test
@@ -30,6 +30,9 @@ class AppliedMarksTest {
         for (long index = 11; index <= last; index++) {
             assertThat(marks.covering(index).millis()).isGreaterThanOrEqualTo(1_000 * index);
         }
+        assertThat(marks.covering(11).earliestMillis())
+                .as("the start of a widened range")
+                .isLessThanOrEqualTo(11_000);
         assertThat(marks.covering(11).index()).as("a mark that was dropped").isGreaterThan(11);
         assertThat(marks.covering(last - 1).index()).isEqualTo(last - 1);
     }

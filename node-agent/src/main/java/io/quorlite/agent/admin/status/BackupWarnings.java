@@ -6,8 +6,11 @@ import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.backup.continuous.ContinuousStatus;
 import io.quorlite.agent.config.DurationText;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the status warnings for failed or overdue scheduled and continuous backups. Does no I/O. */
@@ -15,6 +18,7 @@ final class BackupWarnings {
     private static final String SEE = " See: node-agent backup schedule";
 
     private static final String CONTINUOUS_BEHIND = "W-CONTINUOUS-BEHIND";
+    private static final String DRILL = "W-CONTINUOUS-DRILL";
     private static final long PENDING_SECONDS_MAX = 15;
 
     private BackupWarnings() {}
@@ -31,10 +35,44 @@ final class BackupWarnings {
         return all;
     }
 
-    /** Returns {@code status} with the state of the continuous backup, and with a warning if that backup fails or lags. */
-    static ClusterStatus withContinuous(ClusterStatus status, @Nullable ContinuousStatus backup) {
-        Warning warning = backup == null ? null : continuousWarning(status, backup);
-        return status.withContinuousBackup(backup).withWarnings(warning == null ? List.of() : List.of(warning));
+    /** Returns {@code status} with the state of the continuous backup, and with the warnings about that backup. */
+    static ClusterStatus withContinuous(ClusterStatus status, @Nullable ContinuousStatus backup, Instant now) {
+        List<Warning> warnings = new ArrayList<>();
+        if (backup != null) {
+            Stream.of(continuousWarning(status, backup), drillWarning(backup, now))
+                    .filter(Objects::nonNull)
+                    .forEach(warnings::add);
+            for (ContinuousStatus.NodeProblem one :
+                    Objects.requireNonNullElse(backup.nodeProblems(), List.<ContinuousStatus.NodeProblem>of())) {
+                if (!one.problem().equals(backup.failure())) {
+                    warnings.add(new Warning(
+                            "W-CONTINUOUS-NODE",
+                            one.node() + " is not ready for the continuous backup: " + one.problem() + "."));
+                }
+            }
+        }
+        return status.withContinuousBackup(backup).withWarnings(warnings);
+    }
+
+    private static @Nullable Warning drillWarning(ContinuousStatus backup, Instant now) {
+        ContinuousStatus.Drill drill = backup.drill();
+        if (drill != null && drill.failure() != null) {
+            return new Warning(
+                    DRILL,
+                    "the restore drill failed on " + drill.node() + ": " + drill.failure()
+                            + ". To repeat it: node-agent backup drill");
+        }
+        String since = drill == null ? null : drill.proven() == null ? backup.earliest() : drill.proven();
+        return drill != null
+                        && since != null
+                        && drill.everySeconds() > 0
+                        && Instant.parse(since)
+                                .plusSeconds(2 * drill.everySeconds())
+                                .isBefore(now)
+                ? new Warning(
+                        DRILL,
+                        "no restore drill has succeeded for two intervals. To see why, run on a follower: node-agent backup drill")
+                : null;
     }
 
     private static @Nullable Warning continuousWarning(ClusterStatus status, ContinuousStatus backup) {
@@ -57,7 +95,7 @@ final class BackupWarnings {
                 : new Warning(
                         CONTINUOUS_BEHIND,
                         "no node has taken over the continuous backup from " + backup.node()
-                                + ". If this warning stays, set backup.continuous.target on every node");
+                                + ". If this warning stays, check that the other nodes can reach the target");
     }
 
     private static String newest(BackupStatus backup) {

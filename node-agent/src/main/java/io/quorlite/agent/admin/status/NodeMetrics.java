@@ -209,6 +209,26 @@ public final class NodeMetrics {
                 .add(backup.pendingSeconds());
         text.gauge("quorlite_continuous_backup_revision", "Newest revision that the continuous backup can restore.")
                 .add(backup.revision());
+        text.gauge(
+                        "quorlite_continuous_backup_unready_nodes",
+                        "Number of nodes that could not upload, or whose passphrase file or clock is wrong.")
+                .add(backup.nodeProblems() == null ? 0 : backup.nodeProblems().size());
+        ContinuousStatus.Drill drill = backup.drill();
+        if (drill != null) {
+            text.gauge("quorlite_continuous_backup_drill_failing", "Whether the latest restore drill failed.")
+                    .add(drill.failure() != null);
+            text.gauge(
+                            "quorlite_continuous_backup_drill_interval_seconds",
+                            "Time between two restore drills, or 0 if none are scheduled.")
+                    .add(drill.everySeconds());
+            text.gauge(
+                            "quorlite_continuous_backup_proven_timestamp_seconds",
+                            "Start of the latest successful restore drill, in Unix seconds, or 0.")
+                    .add(
+                            drill.proven() == null
+                                    ? 0
+                                    : Instant.parse(drill.proven()).getEpochSecond());
+        }
         if (backup.earliest() != null && backup.latest() != null) {
             text.gauge(
                             "quorlite_continuous_backup_earliest_timestamp_seconds",

@@ -209,7 +209,8 @@ public final class StatusSource implements AutoCloseable {
         return BackupWarnings.withContinuous(
                         ClusterSummary.of(
                                 local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now),
-                        ContinuousStatus.of(node.records(), now))
+                        ContinuousStatus.of(node.records(), now),
+                        now)
                 .withWarnings(ExternalCertificateReport.warnings(node.records(), now))
                 .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }

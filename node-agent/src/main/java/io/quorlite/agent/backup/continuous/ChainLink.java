@@ -20,7 +20,7 @@ record ChainLink(long firstIndex, long lastIndex, long millis, long revision) {
     static final String BASES = "bases/";
     static final String SEGMENTS = "segments/";
 
-    private static final DateTimeFormatter TIME =
+    static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern NAME = Pattern.compile(
             "(?:" + BASES + "|" + SEGMENTS + "(\\d{18})-)(\\d{18})-(\\d{8}T\\d{6}\\.\\d{3}Z)-r(\\d{1,18})");

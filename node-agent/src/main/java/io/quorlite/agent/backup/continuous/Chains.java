@@ -1,15 +1,13 @@
 package io.quorlite.agent.backup.continuous;
 
-import io.quorlite.agent.backup.targets.BackupTarget;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The base backups and segments in a target, and the chains that they form. Knows only their names. Immutable. */
+/** Some base backups and segments of a timeline, and the chains that they form. Knows only their names. Immutable. */
 final class Chains {
     private final List<ChainLink> bases;
     private final List<ChainLink> segments; // by first index, and the longest first
@@ -23,13 +21,6 @@ final class Chains {
                 .filter(link -> !link.isBase())
                 .sorted(Comparator.comparingLong(ChainLink::firstIndex).thenComparingLong(link -> -link.lastIndex()))
                 .toList();
-    }
-
-    static Chains in(BackupTarget target) throws IOException {
-        return new Chains(Stream.concat(target.list(ChainLink.BASES).stream(), target.list(ChainLink.SEGMENTS).stream())
-                .map(stored -> ChainLink.parse(stored.name()))
-                .filter(Objects::nonNull)
-                .toList());
     }
 
     /** A range of time without a gap, from a base backup to the last segment or base backup that can be reached. */
@@ -72,14 +63,6 @@ final class Chains {
                 .orElse(0);
     }
 
-    /** Returns the highest revision in any base backup or segment, or 0 if there is none. */
-    long lastRevision() {
-        return Stream.concat(bases.stream(), segments.stream())
-                .mapToLong(ChainLink::revision)
-                .max()
-                .orElse(0);
-    }
-
     /** Returns the ranges of time that can be restored, oldest first. */
     List<Span> spans() {
         List<Span> spans = new ArrayList<>();
@@ -95,22 +78,15 @@ final class Chains {
         return spans;
     }
 
-    /**
-     * Returns the objects that no restore to {@code millis} or a later time needs: those before the newest base backup that is at least that
-     * old. The base backups come first, so that an interrupted deletion leaves no chain with a gap.
-     */
-    List<ChainLink> expiredAt(long millis) {
-        long keptIndex = bases.isEmpty() ? 0 : bases.get(0).lastIndex();
-        for (ChainLink base : bases) {
-            if (base.millis() > millis) {
-                break;
-            }
-            keptIndex = base.lastIndex();
-        }
-        long kept = keptIndex;
-        return Stream.concat(
-                        bases.stream().filter(base -> base.lastIndex() < kept),
-                        segments.stream().filter(segment -> segment.lastIndex() <= kept))
-                .toList();
+    /** Returns the segments, by their first entry. */
+    List<ChainLink> segments() {
+        return segments;
+    }
+
+    /** Returns the object with the newest log entry, or null if there is none. */
+    @Nullable ChainLink last() {
+        return Stream.concat(segments.stream(), bases.stream())
+                .max(Comparator.comparingLong(ChainLink::lastIndex))
+                .orElse(null);
     }
 }

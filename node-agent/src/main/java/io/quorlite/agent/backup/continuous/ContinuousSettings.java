@@ -8,15 +8,18 @@ import io.quorlite.agent.config.Key;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of the continuous backup in a node's configuration.
+ * The settings of the continuous backup that are in effect on a node.
  *
  * @param target an absolute directory or an {@code s3://} URL
  * @param interval the time between two segments while clients are writing
  * @param retention how far back a restore must be possible
  * @param passphraseFile the file with the encryption passphrase; null for no encryption
+ * @param drill the time between two restore drills; null for none
+ * @param continues the ID of a history after whose timeline this cluster may begin a new one; empty for none
  */
 public record ContinuousSettings(
         String target,
@@ -24,10 +27,16 @@ public record ContinuousSettings(
         Duration interval,
         Duration retention,
         @Nullable Path passphraseFile,
-        boolean includeCa) {
+        boolean includeCa,
+        @Nullable Duration drill,
+        String continues) {
     /** The configuration keys that only the continuous backup uses. */
-    public static final List<Key> KEYS =
-            List.of(Key.BACKUP_CONTINUOUS_TARGET, Key.BACKUP_CONTINUOUS_INTERVAL, Key.BACKUP_CONTINUOUS_RETENTION);
+    public static final List<Key> KEYS = List.of(
+            Key.BACKUP_CONTINUOUS_TARGET,
+            Key.BACKUP_CONTINUOUS_INTERVAL,
+            Key.BACKUP_CONTINUOUS_RETENTION,
+            Key.BACKUP_CONTINUOUS_DRILL,
+            Key.BACKUP_CONTINUOUS_CONTINUES);
 
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
@@ -43,6 +52,10 @@ public record ContinuousSettings(
         Duration interval = duration(config, Key.BACKUP_CONTINUOUS_INTERVAL, INTERVAL_MIN, INTERVAL_MAX, "1s to 10s");
         Duration retention =
                 duration(config, Key.BACKUP_CONTINUOUS_RETENTION, RETENTION_MIN, RETENTION_MAX, "1m to 366d");
+        boolean drills = !isOff(config.text(Key.BACKUP_CONTINUOUS_DRILL));
+        Duration drill = drills
+                ? duration(config, Key.BACKUP_CONTINUOUS_DRILL, RETENTION_MIN, RETENTION_MAX, "off, or 1m to 366d")
+                : null;
         String setting = config.text(Key.BACKUP_CONTINUOUS_TARGET, () -> "");
         if (setting.isEmpty()) {
             return null;
@@ -53,14 +66,23 @@ public record ContinuousSettings(
         } catch (IllegalArgumentException e) {
             throw config.invalid(Key.BACKUP_CONTINUOUS_TARGET, String.valueOf(e.getMessage()));
         }
-        BackupSettings shared = BackupSettings.of(config, dataDirectory);
+        String passphraseFile = config.text(Key.BACKUP_PASSPHRASE_FILE, () -> "");
         return new ContinuousSettings(
                 target,
                 S3Settings.of(config, dataDirectory),
                 interval,
                 retention,
-                shared.passphraseFile(),
-                config.choice(Key.BACKUP_INCLUDE_CA, "true", "false").equals("true"));
+                passphraseFile.isEmpty()
+                        ? null
+                        : dataDirectory.toAbsolutePath().normalize().resolve(passphraseFile),
+                BackupSettings.isTrue(config, Key.BACKUP_INCLUDE_CA),
+                drill,
+                config.text(Key.BACKUP_CONTINUOUS_CONTINUES).strip());
+    }
+
+    /** Returns whether a value of {@code backup.continuous.drill} turns drills off. */
+    static boolean isOff(String drill) {
+        return List.of("", "off", "false", "0").contains(drill.strip().toLowerCase(Locale.ROOT));
     }
 
     private static Duration duration(Configuration config, Key key, Duration min, Duration max, String range) {

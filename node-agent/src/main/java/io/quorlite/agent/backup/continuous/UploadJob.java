@@ -118,15 +118,20 @@ final class UploadJob {
 
     private String report(ExecutionException failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        String described =
-                ErrorTranslator.describe(cause).replaceAll("\\p{Cntrl}", "?").replaceFirst("\\.$", "");
-        String problem = described.substring(0, Math.min(PROBLEM_CHARS_MAX, described.length()));
+        String problem = describe(cause);
         if (loggedProblem.isEmpty()) {
             log.warn("{} failed, and is retried with backoff: {}", name, problem);
         }
         log.debug("{} failed", name, cause);
         loggedProblem = problem;
         return problem;
+    }
+
+    /** Returns an error's text as one line of limited length, for a system record. */
+    static String describe(Throwable failure) {
+        String described =
+                ErrorTranslator.describe(failure).replaceAll("\\p{Cntrl}", "?").replaceFirst("\\.$", "");
+        return described.substring(0, Math.min(PROBLEM_CHARS_MAX, described.length()));
     }
 
     /** Discards the result of a running upload and the backoff, because another member has taken over. */

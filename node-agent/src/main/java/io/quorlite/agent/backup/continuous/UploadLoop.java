@@ -4,16 +4,13 @@ import io.quorlite.agent.backup.continuous.UploadState.Base;
 import io.quorlite.agent.backup.continuous.UploadState.Holder;
 import io.quorlite.agent.backup.continuous.UploadState.Progress;
 import io.quorlite.agent.backup.continuous.UploadState.Task;
-import io.quorlite.agent.backup.targets.BackupTarget;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Member;
 import io.quorlite.system.SystemRecord;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -36,9 +33,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A member's part in the continuous backup. As the uploader, it starts the uploads that are due and publishes the {@link UploadState}. Otherwise
  * it retains the log that is not yet uploaded, prepares for a takeover, and takes over if the published state stops changing while work remains.
+ * The loop also drives the tasks that every member has: the {@link TimeMarker}, the {@link NodeCheck} and the {@link RestoreDrill}.
  *
  * <p>A member acts on its own copy of the state and never waits for the record to commit, so the last changes are uploaded even without a
- * quorum. The loop's thread does no network I/O, and all mutable fields belong to that thread.
+ * quorum. The loop's thread does no network I/O, and the mutable fields belong to that thread.
  */
 final class UploadLoop {
     private static final Logger log = LoggerFactory.getLogger(UploadLoop.class);
@@ -48,11 +46,11 @@ final class UploadLoop {
     private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
 
     private final Datastore store;
-    private final BackupTarget target;
+    private final BackupContext context;
     private final ChangeFeed feed;
     private final Uploader uploader;
     private final UploadTiming timing;
-    private final InstantSource clock;
+    private final Pruner pruner;
     private final Holder self;
     private final Thread thread = DaemonThreads.create("backup-continuous", this::run);
     private final ExecutorService uploads = Executors.newCachedThreadPool(DaemonThreads.named("backup-upload"));
@@ -60,51 +58,46 @@ final class UploadLoop {
     private final UploadJob bases;
     private final UploadJob ca;
     private final UploadJob pruning;
-    private final UploadJob preparation;
+    private final TimeMarker marker;
+    private final NodeCheck check;
+    private final RestoreDrill drill;
     private volatile boolean stopping;
 
-    private boolean caughtUp;
+    private volatile boolean caughtUp;
     private long seenVersion = -1;
     private long workNanos; // since when the record has not changed although work remains
     private long leaveToOthersNanos =
             System.nanoTime(); // until when this member does not take over, after its own failure
-
-    private long prepareNanos = System.nanoTime(); // when this standby may next check the target
 
     private volatile @Nullable UploadState own; // null unless this member is the uploader
     private long claimedOverVersion;
     private long pruneNanos; // when the target is next pruned
     private long caCheckNanos; // when the CA is next compared
     private long publishNanos;
+    private CompletableFuture<?> marking = CompletableFuture.completedFuture(null);
     private CompletableFuture<Boolean> publishing = CompletableFuture.completedFuture(true);
 
     /**
-     * Creates a loop that owns {@code target}.
+     * Creates a loop that owns the context's target and feed.
      *
      * @param clusterCa exports the cluster's CA
-     * @param staging a local directory for temporary files, which the node cleans at startup
      */
-    UploadLoop(
-            Datastore store,
-            String node,
-            ContinuousSettings settings,
-            BackupTarget target,
-            Callable<byte[]> clusterCa,
-            Path staging,
-            InstantSource clock) {
-        this.store = store;
-        this.target = target;
-        this.clock = clock;
-        this.feed = store.openChangeFeed(clock::millis);
-        this.uploader = new Uploader(settings, target, feed, store, clusterCa, staging, clock);
-        this.timing = new UploadTiming(settings.interval(), settings.retention());
-        this.self = new Holder(hex(store.recentReplication().memberId()), node, target.location(""));
+    UploadLoop(BackupContext context, Callable<byte[]> clusterCa) {
+        this.context = context;
+        this.store = context.store();
+        this.feed = context.feed();
+        this.uploader = new Uploader(context, clusterCa);
+        this.pruner = new Pruner(context);
+        this.timing = context.timing();
+        this.self =
+                new Holder(context.member(), context.node(), context.target().location(""));
         this.segments = job(Task.SEGMENT, timing::segmentBackoff);
         this.bases = job(Task.BASE, timing::baseBackoff);
         this.ca = job(Task.CA, timing::baseBackoff);
         this.pruning = job(Task.PRUNE, timing::baseBackoff);
-        this.preparation = new UploadJob(
-                Task.SEGMENT, "this standby's check of the backup target", uploads, () -> {}, timing::baseBackoff);
+        this.marker = new TimeMarker(context);
+        this.check = new NodeCheck(context, uploads);
+        this.drill = new RestoreDrill(context, uploads);
     }
 
     private UploadJob job(Task task, IntFunction<Duration> backoff) {
@@ -123,6 +116,7 @@ final class UploadLoop {
     private void run() {
         try {
             while (!stopping && !store.terminated().isDone()) {
+                var unused = context.clock().steadyMillis(); // keeps the steady clock running while the cluster is idle
                 tryTick();
                 LockSupport.parkNanos(timing.tick().toNanos());
             }
@@ -147,6 +141,7 @@ final class UploadLoop {
         if (!caughtUp) {
             store.system().sync().get(CALL_SECONDS, TimeUnit.SECONDS);
             caughtUp = true;
+            feed.clock().caughtUp();
         }
         Optional<SystemRecord> stored = store.system().get(UploadState.RECORD);
         long version = stored.map(SystemRecord::version).orElse(0L);
@@ -167,27 +162,25 @@ final class UploadLoop {
         if (own == null && shouldTakeOver(shared, now)) {
             takeOver(shared, version, now);
         }
+        marking = marker.tick(shared.history(), now, stopping);
         UploadState state = own;
         if (state != null) {
             upload(state, shared, version, now);
-        } else {
-            prepare(shared, now);
+        }
+        if (!stopping) {
+            check.tick(shared, state != null, now);
+            drill.tick(shared);
         }
         retain(Objects.requireNonNullElse(own, shared));
     }
 
-    /** Checks the target until one check has found this cluster's backup there. A failure is only logged. */
-    private void prepare(UploadState shared, long now) throws InterruptedException {
-        var unused = preparation.collect(shared, now);
-        if (!stopping && !isPrepared() && preparation.isReady(now) && now - prepareNanos >= 0) {
-            prepareNanos = now + timing.heartbeat().toNanos();
-            preparation.start(now, () -> uploader.prepare(shared.history()));
-        }
-    }
-
     /** Returns whether this member has checked the target, and can take over without a cold start. */
     boolean isPrepared() {
-        return uploader.isPrepared();
+        return check.isPrepared();
+    }
+
+    RestoreDrill drill() {
+        return drill;
     }
 
     private void retain(@Nullable UploadState state) {
@@ -243,6 +236,7 @@ final class UploadLoop {
                 .withFailure(Task.BASE, null)
                 .withFailure(Task.CA, null)
                 .withFailure(Task.PRUNE, null);
+        context.runningOffset().set(shared.runningMillis() - context.clock().steadyMillis());
         claimedOverVersion = version;
         pruneNanos = now;
         caCheckNanos = now;
@@ -265,14 +259,18 @@ final class UploadLoop {
         Progress progress = state.progress();
         OptionalLong pending =
                 progress == null ? OptionalLong.empty() : feed.firstChangeAfter(progress.uploadedIndex());
-        startSegment(state, pending.isPresent(), now);
+        // the members must agree on a new history ID before one of them writes it to the target
+        if (state.history().equals(shared.history())) {
+            startSegment(state, pending.isPresent(), now);
+        }
         if (progress != null && !stopping) {
-            startUpkeep(state.history(), progress, now);
+            startUpkeep(state, progress, now);
         }
         // the record shows only changes that have waited longer than usual, or every change would cause one more write
+        long since = pending.isPresent() ? feed.appliedMillis(pending.getAsLong()) : 0;
         boolean overdue = pending.isPresent()
-                && clock.millis() - pending.getAsLong() > 2 * timing.interval().toMillis();
-        state = state.withPendingSince(overdue ? pending.getAsLong() : 0);
+                && context.clock().millis() - since > 2 * timing.interval().toMillis();
+        state = state.withPendingSince(overdue ? since : 0);
         own = state;
         publish(state, shared, version, now);
     }
@@ -286,28 +284,33 @@ final class UploadLoop {
         boolean due = stopping
                 || now - segments.startNanos()
                         >= timing.interval().minus(timing.tick()).toNanos();
-        if (segments.isReady(now) && (progress == null || !segments.hasSucceeded() || (wanted && due))) {
-            segments.start(now, () -> uploader.uploadSegment(state, wanted));
+        boolean last = stopping;
+        boolean headDue = last ? uploader.isHeadMissing() : !wanted && uploader.isHeadDue();
+        if (segments.isReady(now) && (progress == null || !segments.hasSucceeded() || (wanted && due) || headDue)) {
+            segments.start(now, () -> uploader.uploadSegment(state, wanted, last));
         }
     }
 
-    private void startUpkeep(String history, Progress progress, long now) {
+    private void startUpkeep(UploadState state, Progress progress, long now) {
         if (segments.hasSucceeded() && ca.isReady(now) && now - caCheckNanos >= 0) {
             caCheckNanos = now + timing.interval().toNanos();
             if (uploader.isCaDue()) {
-                ca.start(now, () -> uploader.uploadCa(history));
+                ca.start(now, () -> uploader.uploadCa(state));
             }
         }
         if (bases.isRunning() || pruning.isRunning()) {
             return; // a listing that misses the newest base backup would cause another one
         }
-        if (segments.hasSucceeded() && bases.isReady(now) && timing.isBaseDue(progress.base(), clock.millis())) {
-            bases.start(now, () -> uploader.uploadBase(history));
+        if (segments.hasSucceeded()
+                && bases.isReady(now)
+                && timing.isBaseDue(progress.base(), context.runningMillis())) {
+            bases.start(now, () -> uploader.uploadBase(state));
             pruneNanos = now;
         } else if (pruning.isReady(now) && (now - pruneNanos >= 0 || pruning.hasFailed())) {
             // pruning continues while uploads fail, because the target may be full
             pruneNanos = now + timing.pruneInterval().toNanos();
-            pruning.start(now, () -> uploader.prune(history, progress.uploadedIndex()));
+            uploader.recheckCa();
+            pruning.start(now, () -> pruner.prune(state, progress));
         }
     }
 
@@ -328,15 +331,13 @@ final class UploadLoop {
                 && quietNanos >= timing.heartbeat().toNanos();
     }
 
-    /** Uploads the last changes of a stopping node. */
+    /** Records the times of the last changes of a stopping node, and uploads those changes. */
     private void flush() throws InterruptedException {
         long endNanos = System.nanoTime() + FLUSH_MAX.toNanos();
-        while (own != null
-                && !segments.hasFailed()
-                && !store.terminated().isDone()
-                && System.nanoTime() - endNanos < 0) {
+        while (caughtUp && !store.terminated().isDone() && System.nanoTime() - endNanos < 0) {
             tryTick();
-            if (!segments.isRunning() && publishing.isDone()) {
+            if (marking.isDone()
+                    && (own == null || segments.hasFailed() || (!segments.isRunning() && publishing.isDone()))) {
                 return;
             }
             TimeUnit.MILLISECONDS.sleep(10);
@@ -348,7 +349,7 @@ final class UploadLoop {
         stopping = true;
         LockSupport.unpark(thread);
         try {
-            if (own != null) {
+            if (caughtUp) {
                 thread.join(FLUSH_MAX.toMillis());
             }
             thread.interrupt();
@@ -358,7 +359,7 @@ final class UploadLoop {
         } finally {
             feed.close();
             uploads.shutdownNow();
-            target.close();
+            context.target().close();
         }
     }
 

@@ -63,6 +63,21 @@ record UploadTiming(Duration interval, Duration retention) {
         return interval.multipliedBy(2L << Math.min(failures, BACKOFF_DOUBLINGS_MAX));
     }
 
+    /** Returns the least time between two of the leader's time marks. */
+    Duration markInterval() {
+        return min(interval, Duration.ofSeconds(1));
+    }
+
+    /** Returns how long an upload waits for the leader's time mark: 2 s by default. */
+    Duration markWait() {
+        return markInterval().plus(tick()).plusMillis(500);
+    }
+
+    /** Returns how often the uploader lists the newest segments and writes a head object: every minute by default. */
+    Duration headInterval() {
+        return interval.multipliedBy(12);
+    }
+
     Duration pruneInterval() {
         return min(PRUNE_INTERVAL_MAX, retention.dividedBy(4));
     }
@@ -70,12 +85,14 @@ record UploadTiming(Duration interval, Duration retention) {
     /**
      * Returns whether to take a base backup: if there is none, if restoring it would be cheaper than replaying the segments since the last one,
      * or if old segments could otherwise not expire.
+     *
+     * @param runningMillis the current value of {@link UploadState#runningMillis}
      */
-    boolean isBaseDue(@Nullable Base base, long nowMillis) {
+    boolean isBaseDue(@Nullable Base base, long runningMillis) {
         if (base == null) {
             return true;
         }
-        Duration age = Duration.ofMillis(nowMillis - base.millis());
+        Duration age = Duration.ofMillis(runningMillis - base.runningMillis());
         Duration halfRetention = retention.dividedBy(2);
         if (base.laterSegments() == 0 || age.compareTo(min(BASE_AGE_MIN, halfRetention)) < 0) {
             return false;

@@ -1,321 +1,299 @@
 package io.quorlite.agent.backup.continuous;
 
+import io.quorlite.agent.backup.continuous.TimelineClaim.ForkException;
+import io.quorlite.agent.backup.continuous.TimelineClaim.Own;
 import io.quorlite.agent.backup.continuous.UploadState.Progress;
-import io.quorlite.agent.backup.format.Envelope;
-import io.quorlite.agent.backup.targets.BackupTarget;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.datastore.Datastore;
-import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.ChangeFeed;
+import io.quorlite.internal.backup.changes.ChangeFeed.Comparison;
 import io.quorlite.internal.backup.changes.ChangeFeed.Written;
-import java.io.Closeable;
+import io.quorlite.internal.backup.changes.ClockBreak;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a continuous backup to its target. Each operation blocks, and returns its effect on the {@link UploadState}. Two members may upload at
- * the same time without harm, because both write the same committed entries. Thread-safe.
+ * Adds objects to the cluster's timeline. Each operation blocks, and returns its effect on the {@link UploadState}. Two members may upload at the
+ * same time without harm, because both write the same committed entries. Operations of different kinds may run concurrently.
  */
 final class Uploader {
     private static final Logger log = LoggerFactory.getLogger(Uploader.class);
 
-    /** The age after which an unfinished upload counts as abandoned. */
-    private static final Duration UPLOAD_AGE_MAX = Duration.ofDays(1);
-
-    private static final String USE_ANOTHER =
-            ". Set backup.continuous.target to an empty directory or prefix on each node";
-
-    private final ContinuousSettings settings;
-    private final BackupTarget target;
+    private final BackupContext context;
     private final ChangeFeed feed;
-    private final Datastore store;
-    private final String clusterId;
     private final Callable<byte[]> clusterCa;
-    private final Path staging;
-    private final InstantSource clock;
-    private @Nullable Envelope envelope; // guarded by this
-    private volatile @Nullable TargetMarker verified;
-    private volatile boolean prepared;
-    private volatile byte @Nullable [] storedCa;
 
-    Uploader(
-            ContinuousSettings settings,
-            BackupTarget target,
-            ChangeFeed feed,
-            Datastore store,
-            Callable<byte[]> clusterCa,
-            Path staging,
-            InstantSource clock) {
-        this.settings = settings;
-        this.target = target;
-        this.feed = feed;
-        this.store = store;
-        this.clusterId = UploadLoop.hex(store.status().clusterId());
+    private volatile byte @Nullable [] storedCa;
+    private volatile boolean headMissing;
+    private volatile long checkedMillis;
+    private volatile long checkedSteadyMillis;
+
+    // confined to the segments' job
+    private @Nullable TargetMarker verified;
+    private long continuesAfter = -1; // the end of this member's latest upload; -1 if that failed
+    private long checkedIndex; // the timeline had no foreign segment up to here
+    private final Set<ChainLink> known = new HashSet<>(); // the segments after checkedIndex that this member wrote
+
+    /** @param clusterCa exports the cluster's CA */
+    Uploader(BackupContext context, Callable<byte[]> clusterCa) {
+        this.context = context;
+        this.feed = context.feed();
         this.clusterCa = clusterCa;
-        this.staging = staging;
-        this.clock = clock;
+    }
+
+    /** Returns whether the newest segments have waited long enough for a head object. */
+    boolean isHeadDue() {
+        return headMissing && isCheckDue();
+    }
+
+    boolean isHeadMissing() {
+        return headMissing;
+    }
+
+    /** The wall clock counts too, because only that clock reveals a virtual machine that was rolled back with its memory. */
+    private boolean isCheckDue() {
+        long pause = context.timing().headInterval().toMillis();
+        return context.clock().steadyMillis() - checkedSteadyMillis >= pause
+                || Math.abs(context.clock().millis() - checkedMillis) >= pause;
     }
 
     /**
-     * Checks that the target belongs to this cluster, and uploads the entries that it lacks.
+     * Checks that the log continues the cluster's timeline, and uploads the entries that the timeline lacks.
      *
      * @param wanted whether to upload a segment; if false, only the target is checked
+     * @param last whether the node is stopping
      */
-    UnaryOperator<UploadState> uploadSegment(UploadState state, boolean wanted) throws IOException {
-        TargetMarker marker = requireOwnTarget(state.history());
-        if (!marker.equals(verified)) {
-            if (isAheadOfCluster()) {
-                // a new history ID makes the refusal permanent, even after the log has grown past the target's entries
-                return changed -> UploadState.fresh().withUploader(changed.uploader());
-            }
-            storedCa = null;
-            verified = marker;
+    UnaryOperator<UploadState> uploadSegment(UploadState state, boolean wanted, boolean last) throws IOException {
+        try {
+            return continueTimeline(context.claim().require(state), state, wanted, last);
+        } catch (ForkException e) {
+            log.warn(
+                    "the continuous backup starts a new timeline, and keeps the old one. The cluster does not continue the old timeline: {}",
+                    e.getMessage());
+            return UploadState::forked;
         }
+    }
+
+    private UnaryOperator<UploadState> continueTimeline(Own own, UploadState state, boolean wanted, boolean last)
+            throws IOException {
         Progress progress = state.progress();
-        boolean sameTarget = progress != null && progress.targetId().equals(marker.id());
-        if (progress == null || !sameTarget || !feed.canContinueAfter(progress.uploadedIndex())) {
-            if (sameTarget) {
+        Progress same =
+                progress != null && progress.targetId().equals(own.marker().id()) ? progress : null;
+        boolean newTarget = !own.marker().equals(verified);
+        boolean resumed = newTarget || same == null || same.uploadedIndex() != continuesAfter;
+        boolean checks = resumed || isCheckDue();
+        continuesAfter = -1;
+        List<ChainLink> found = checks ? requireSameHistory(own.timeline(), same, resumed, newTarget) : List.of();
+        if (newTarget) {
+            storedCa = null;
+            verified = own.marker();
+        }
+        if (same == null || !feed.canContinueAfter(same.uploadedIndex())) {
+            if (same != null) {
                 log.warn(
                         "the continuous backup has a gap, because the Raft log no longer has the changes that could not be uploaded;"
                                 + " it continues with a new base backup");
             }
-            Progress restarted = Progress.startingAfter(marker.id(), feed.appliedIndex(), progress);
+            Progress restarted =
+                    Progress.startingAfter(own.marker().id(), own.timeline().number(), feed.appliedIndex(), progress);
             return changed -> changed.withProgress(restarted);
         }
-        if (!wanted) {
-            return UnaryOperator.identity();
+        // another uploader may have stopped before it could publish its last segments
+        List<ChainLink> adopted = new Chains(found).segmentsAfter(same.uploadedIndex());
+        long index = adopted.isEmpty()
+                ? same.uploadedIndex()
+                : adopted.get(adopted.size() - 1).lastIndex();
+        Long hash = adopted.isEmpty() ? same.uploadedHash() : null;
+        Stored segment = wanted
+                        && (adopted.isEmpty() || feed.firstChangeAfter(index).isPresent())
+                ? store(
+                        own,
+                        index + 1,
+                        out -> feed.writeSegment(
+                                state.history(), index, hash, context.timing().markWait(), out))
+                : null;
+        long reached = segment == null ? index : segment.link.lastIndex();
+        headMissing |= reached > same.uploadedIndex();
+        if (segment != null) {
+            known.add(segment.link);
         }
-        long firstIndex = progress.uploadedIndex() + 1;
-        Stored segment = store(firstIndex, out -> feed.writeSegment(state.history(), firstIndex - 1, out));
-        if (segment == null) {
-            return UnaryOperator.identity();
+        if (headMissing && (checks || last)) {
+            own.timeline().putHead(reached);
+            headMissing = false;
         }
-        try (StagedFile file = stage()) {
-            Files.writeString(file.path, segment.link.name() + "\n");
-            target.put(TargetMarker.HEAD, file.path);
-        }
-        return onTarget(marker, changed -> changed.withSegment(segment.link, segment.bytes));
+        continuesAfter = reached;
+        return context.effect(own, before -> {
+            Progress after = before;
+            for (ChainLink link : adopted) {
+                after = after.withSegment(link, 0, null);
+            }
+            return segment == null
+                    ? after
+                    : after.withSegment(segment.link, segment.written.bytes(), segment.written.stateHash());
+        });
     }
 
     /**
-     * Checks that this member could take over, without writing to the target. Doing so loads the target's client and derives the encryption
-     * key, which on a busy machine would otherwise delay the first upload after a takeover by many seconds.
+     * Compares the segments that this member did not write and the state does not mention with the log, and returns them. Indexes alone cannot tell a
+     * rolled-back cluster that has written again from the original.
      */
-    UnaryOperator<UploadState> prepare(String history) throws IOException {
-        TargetMarker marker = readMarker();
-        if (marker != null) {
-            requireOwn(marker, history);
-            envelope().wrap(OutputStream.nullOutputStream(), TargetMarker.NAME).close();
-            prepared = true;
-        }
-        return UnaryOperator.identity();
-    }
-
-    /** Returns whether {@link #prepare} has found this cluster's backup in the target. */
-    boolean isPrepared() {
-        return prepared;
-    }
-
-    private @Nullable TargetMarker readMarker() throws IOException {
-        try {
-            return TargetMarker.read(target);
-        } catch (DamagedBackupException e) {
-            throw new IOException(e.getMessage() + USE_ANOTHER, e);
-        }
-    }
-
-    private TargetMarker requireOwnTarget(String history) throws IOException {
-        TargetMarker marker = readMarker();
-        if (marker == null) {
-            if (Chains.in(target).lastIndex() > 0) {
-                throw new IOException(target.location("") + " has the objects of a continuous backup, but its "
-                        + TargetMarker.NAME + " is missing" + USE_ANOTHER);
+    private List<ChainLink> requireSameHistory(
+            BackupTimeline timeline, @Nullable Progress same, boolean resumed, boolean newTarget) throws IOException {
+        List<ChainLink> bases = newTarget || same == null ? timeline.bases() : List.of();
+        long newestBase = bases.isEmpty() ? 0 : bases.get(bases.size() - 1).lastIndex();
+        long uploaded = same == null ? 0 : same.uploadedIndex();
+        List<ChainLink> found = same == null && !bases.isEmpty()
+                ? Stream.ofNullable(timeline.chainsFrom(bases, bases.get(bases.size() - 1), Long.MAX_VALUE)
+                                .last())
+                        .filter(link -> !link.isBase())
+                        .toList()
+                : timeline.segments((resumed ? uploaded : checkedIndex) + 1, Long.MAX_VALUE);
+        long reached = same == null || same.base() == null
+                ? uploaded
+                : Math.max(uploaded, same.base().index());
+        for (ChainLink segment : found) {
+            Comparison comparison = known.contains(segment) ? Comparison.SAME : compare(timeline, segment);
+            if (comparison == Comparison.DIFFERENT
+                    || (comparison == Comparison.UNKNOWN && segment.lastIndex() > uploaded)) {
+                throw new ForkException("its log does not have the entries of " + timeline.location(segment.name())
+                        + ", as after a rollback of its disks");
             }
-            TargetMarker created = TargetMarker.create(clusterId, history, envelope());
-            var unused = target.putIfAbsent(TargetMarker.NAME, created.encode());
-            marker = TargetMarker.read(target);
+            reached = Math.max(reached, segment.lastIndex());
         }
-        if (marker == null) {
-            throw new IOException(target.location(TargetMarker.NAME) + " was written, but cannot be read back");
+        if (newestBase > reached) {
+            throw new ForkException("it has no record of the newest base backup, as after a rollback of its disks");
         }
-        requireOwn(marker, history);
-        return marker;
+        known.clear();
+        checkedIndex = uploaded;
+        checkedMillis = context.clock().millis();
+        checkedSteadyMillis = context.clock().steadyMillis();
+        return found;
     }
 
-    private void requireOwn(TargetMarker marker, String history) throws IOException {
-        if (!marker.cluster().equals(clusterId)) {
-            throw new IOException(target.location("") + " holds the continuous backup of another cluster, "
-                    + marker.cluster() + USE_ANOTHER);
+    private Comparison compare(BackupTimeline timeline, ChainLink segment) throws IOException {
+        if (segment.lastIndex() > feed.appliedIndex()) {
+            var unused =
+                    DatastoreWaits.awaitOrThrowIo(context.store().checkLinearizable(), "catching up with the leader");
         }
-        if (!marker.history().equals(history)) {
-            throw new IOException(target.location("")
-                    + " holds the continuous backup of this cluster from before it was recreated or its disks were rolled back"
-                    + USE_ANOTHER);
+        try (InputStream in = timeline.open(segment, context.key().envelope())) {
+            return feed.compare(in);
+        } catch (DamagedBackupException | EOFException | NoSuchFileException e) {
+            return Comparison.UNKNOWN;
         }
-        if (!marker.equals(verified)) {
-            requireSamePassphrase(marker);
-        }
-    }
-
-    /** Rejects another passphrase than the target's, because no single passphrase could then restore a chain. */
-    private void requireSamePassphrase(TargetMarker marker) throws IOException {
-        String remedy =
-                ". Correct backup.passphraseFile, or set backup.continuous.target to an empty directory or prefix";
-        if (marker.encrypted() != envelope().encrypts()) {
-            throw new IOException(target.location("") + (marker.encrypted() ? " is" : " is not")
-                    + " encrypted, but this node has " + (marker.encrypted() ? "no" : "a") + " passphrase" + remedy);
-        }
-        try {
-            marker.requireKey(envelope());
-        } catch (WrongPassphraseException e) {
-            forgetPassphrase();
-            throw new IOException(
-                    target.location("") + " is encrypted with another passphrase than this node's" + remedy, e);
-        }
-    }
-
-    /** Returns whether the target has entries that the cluster has not committed, as after a rollback of all its disks. */
-    private boolean isAheadOfCluster() throws IOException {
-        ChainLink head = TargetMarker.readHead(target);
-        if (head == null || head.lastIndex() <= feed.appliedIndex()) {
-            return false;
-        }
-        var unused = store.checkLinearizable().join();
-        return head.lastIndex() > feed.appliedIndex();
     }
 
     /** Uploads a base backup. Call it after {@link #uploadSegment} has succeeded. */
-    UnaryOperator<UploadState> uploadBase(String history) throws IOException {
-        TargetMarker marker = requireOwnTarget(history);
-        Stored base = Objects.requireNonNull(store(0, out -> feed.writeBase(history, out)));
-        log.info("base backup uploaded file={} revision={}", target.location(base.link.name()), base.link.revision());
-        return onTarget(marker, progress -> progress.withBase(base.link, base.bytes));
-    }
-
-    /** Deletes the expired objects, and notes which times the remaining ones can restore. */
-    UnaryOperator<UploadState> prune(String history, long uploadedIndex) throws IOException {
-        TargetMarker marker = requireOwnTarget(history);
-        Chains chains = Chains.in(target);
-        Instant now = clock.instant();
-        List<ChainLink> expired =
-                chains.expiredAt(now.minus(settings.retention()).toEpochMilli());
-        target.delete(expired.stream().map(ChainLink::name).toList());
-        target.discardUnfinished(ChainLink.BASES, now.minus(UPLOAD_AGE_MAX));
-        target.discardUnfinished(ChainLink.SEGMENTS, now.minus(UPLOAD_AGE_MAX));
-        Chains kept = chains.without(expired);
-        return onTarget(marker, progress -> progress.asListed(kept, uploadedIndex));
-    }
-
-    private static UnaryOperator<UploadState> onTarget(TargetMarker marker, UnaryOperator<Progress> change) {
-        return state -> {
-            Progress progress = state.progress();
-            return progress != null && progress.targetId().equals(marker.id())
-                    ? state.withProgress(change.apply(progress))
-                    : state;
-        };
+    UnaryOperator<UploadState> uploadBase(UploadState state) throws IOException {
+        Own own = context.claim().require(state);
+        Stored base = Objects.requireNonNull(store(
+                own, 0, out -> feed.writeBase(state.history(), context.timing().markWait(), out)));
+        log.info(
+                "base backup uploaded file={} revision={}",
+                own.timeline().location(base.link.name()),
+                base.link.revision());
+        long running = context.runningMillis();
+        return context.effect(
+                own,
+                progress -> progress.withBase(
+                        base.link,
+                        base.written.bytes(),
+                        running,
+                        context.settings().retention()));
     }
 
     /** Returns whether the backup should carry the CA, and the target may lack the current one. Does no I/O. */
     boolean isCaDue() {
         try {
-            return settings.includeCa() && !Arrays.equals(storedCa, clusterCa.call());
+            return context.settings().includeCa() && !Arrays.equals(storedCa, clusterCa.call());
         } catch (Exception e) {
             return true; // the upload reports the error
         }
     }
 
-    /** Uploads the cluster's CA, unless the target has it. */
-    UnaryOperator<UploadState> uploadCa(String history) throws Exception {
-        if (!requireOwnTarget(history).encrypted()) {
+    /** Makes the next check of the CA read the target, where a lifecycle rule may have deleted it. */
+    void recheckCa() {
+        storedCa = null;
+    }
+
+    /** Uploads the cluster's CA, unless the timeline has it. */
+    UnaryOperator<UploadState> uploadCa(UploadState state) throws Exception {
+        Own own = context.claim().require(state);
+        if (!own.marker().encrypted()) {
             throw new IOException(
                     "backup.includeCa needs backup.passphraseFile, because the CA is only stored encrypted");
         }
+        BackupTimeline timeline = own.timeline();
         byte[] ca = clusterCa.call();
-        if (!hasCa(ca)) {
-            try (StagedFile file = stage()) {
-                try (OutputStream out = envelope().wrap(Files.newOutputStream(file.path), TargetMarker.CA)) {
+        if (!hasCa(timeline, ca)) {
+            boolean first =
+                    timeline.target().find(timeline.key(BackupTimeline.CA)).isEmpty()
+                            && timeline.names(BackupTimeline.LATER_CAS, 0).isEmpty();
+            try (StagedFile file = StagedFile.in(context.staging())) {
+                try (OutputStream out = file.write(context.key().envelope(), BackupTimeline.CA)) {
                     out.write(ca);
                 }
-                target.put(TargetMarker.CA, file.path);
+                timeline.target()
+                        .put(
+                                timeline.key(
+                                        first
+                                                ? BackupTimeline.CA
+                                                : BackupTimeline.indexed(
+                                                        BackupTimeline.LATER_CAS, feed.appliedIndex())),
+                                file.path());
             }
         }
         storedCa = ca;
         return UnaryOperator.identity();
     }
 
-    private boolean hasCa(byte[] ca) throws IOException {
-        try (InputStream in = envelope().unwrap(target.open(TargetMarker.CA), TargetMarker.CA)) {
-            return Arrays.equals(ca, in.readAllBytes());
-        } catch (NoSuchFileException | DamagedBackupException | WrongPassphraseException e) {
+    private boolean hasCa(BackupTimeline timeline, byte[] ca) throws IOException {
+        try {
+            return Arrays.equals(ca, timeline.clusterCa(context.key().envelope()));
+        } catch (DamagedBackupException | WrongPassphraseException e) {
             return false;
         }
     }
 
-    /** An uploaded object, and its size before compression. */
-    private record Stored(ChainLink link, long bytes) {}
+    private record Stored(ChainLink link, Written written) {}
 
     private interface Content {
         @Nullable Written write(OutputStream out) throws IOException;
     }
 
-    /** Writes an object to a local file first, so that a slow target holds neither a snapshot nor log entries. */
-    private @Nullable Stored store(long firstIndex, Content content) throws IOException {
-        try (StagedFile file = stage()) {
+    private @Nullable Stored store(Own own, long firstIndex, Content content) throws IOException {
+        BackupTimeline timeline = own.timeline();
+        try (StagedFile file = StagedFile.in(context.staging())) {
             Written written;
-            try (OutputStream out = envelope().wrap(Files.newOutputStream(file.path), ChainLink.context(firstIndex))) {
+            try (OutputStream out = file.write(context.key().envelope(), ChainLink.context(firstIndex))) {
                 written = content.write(out);
             }
             if (written == null) {
                 return null;
             }
+            for (ClockBreak one : written.breaks()) {
+                timeline.put(one); // first, because a restore would misread the times without it
+            }
             ChainLink link = new ChainLink(firstIndex, written.lastIndex(), written.millis(), written.revision());
-            target.put(link.name(), file.path);
-            return new Stored(link, written.bytes());
+            String key = timeline.key(link.name());
+            if (!link.isBase() || timeline.target().find(key).isEmpty()) {
+                timeline.target().put(key, file.path());
+            }
+            return new Stored(link, written);
         }
-    }
-
-    /** A private temporary file, which is deleted on close. */
-    private record StagedFile(Path path) implements Closeable {
-        @Override
-        public void close() throws IOException {
-            Files.deleteIfExists(path);
-        }
-    }
-
-    private StagedFile stage() throws IOException {
-        Path path = staging.resolve("continuous-" + UUID.randomUUID());
-        BackupFiles.createPrivate(path);
-        return new StagedFile(path);
-    }
-
-    private synchronized Envelope envelope() throws IOException {
-        if (envelope == null) {
-            Path file = settings.passphraseFile();
-            envelope = Envelope.of(file == null ? null : Passphrase.in(file));
-        }
-        return envelope;
-    }
-
-    /** Makes the next operation read the passphrase file again, which the operator may have corrected. */
-    private synchronized void forgetPassphrase() {
-        envelope = null;
     }
 }

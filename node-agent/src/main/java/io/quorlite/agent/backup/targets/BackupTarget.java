@@ -34,7 +34,19 @@ public interface BackupTarget extends AutoCloseable {
      *
      * @param folder empty for the top of the target, or a name that ends with a slash; the listed names start with it
      */
-    List<StoredObject> list(String folder) throws IOException;
+    default List<StoredObject> list(String folder) throws IOException {
+        List<StoredObject> objects = list(folder, "", LISTED_MAX + 1);
+        if (objects.size() > LISTED_MAX) {
+            throw TargetException.tooManyObjects(location(folder));
+        }
+        return objects;
+    }
+
+    /** Lists the first {@code max} objects of {@link #list(String)} whose names sort after {@code after}. Fewer objects mean that none follows. */
+    List<StoredObject> list(String folder, String after, int max) throws IOException;
+
+    /** Lists the folders directly in a folder, sorted by name. Each name starts with {@code folder}, and ends with a slash. */
+    List<String> folders(String folder) throws IOException;
 
     /**
      * Opens an object for reading.

@@ -21,12 +21,13 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 
@@ -51,18 +52,42 @@ final class DirectoryTarget implements BackupTarget {
     }
 
     @Override
-    public List<StoredObject> list(String folder) throws IOException {
-        requireUsable();
+    public List<StoredObject> list(String folder, String after, int max) throws IOException {
         List<StoredObject> objects = new ArrayList<>();
+        String from = after;
+        while (objects.size() < max) {
+            int wanted = max - objects.size();
+            SortedSet<String> names = names(folder, from, wanted);
+            for (String name : names) {
+                describe(name, directory.resolve(name)).ifPresent(objects::add);
+            }
+            if (names.size() < wanted) {
+                break;
+            }
+            from = names.last(); // some names were folders, or have just been deleted
+        }
+        return objects;
+    }
+
+    @Override
+    public List<String> folders(String folder) throws IOException {
+        return names(folder, "", LISTED_MAX).stream()
+                .filter(name -> Files.isDirectory(directory.resolve(name)))
+                .map(name -> name + "/")
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the first {@code max} names in a folder that sort after {@code after}. */
+    private SortedSet<String> names(String folder, String after, int max) throws IOException {
+        requireUsable();
+        TreeSet<String> names = new TreeSet<>();
         try (DirectoryStream<Path> files =
                 Files.newDirectoryStream(directory.resolve(ObjectNames.checkedFolder(folder)))) {
             for (Path file : files) {
                 String name = folder + file.getFileName();
-                if (!name.endsWith(UNFINISHED)) {
-                    describe(name, file).ifPresent(objects::add);
-                }
-                if (objects.size() > LISTED_MAX) {
-                    throw TargetException.tooManyObjects(location(folder));
+                if (!name.endsWith(UNFINISHED) && name.compareTo(after) > 0 && names.add(name) && names.size() > max) {
+                    names.pollLast();
                 }
             }
         } catch (NoSuchFileException e) {
@@ -70,8 +95,7 @@ final class DirectoryTarget implements BackupTarget {
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
-        objects.sort(Comparator.comparing(StoredObject::name));
-        return objects;
+        return names;
     }
 
     @Override

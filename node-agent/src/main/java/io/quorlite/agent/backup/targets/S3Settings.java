@@ -7,6 +7,7 @@ import io.quorlite.agent.error.ExitCode;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -131,6 +132,28 @@ public record S3Settings(
             throw new IllegalArgumentException(problem);
         }
         return url;
+    }
+
+    /** Returns the configuration with which a node reaches the same server, even without this process's endpoint and region variables. */
+    public Map<Key, String> asConfiguration() {
+        Map<Key, String> values = new EnumMap<>(Key.class);
+        values.put(
+                Key.BACKUP_S3_ENDPOINT,
+                endpoint != null
+                        ? endpoint.toString()
+                        : variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").orElse(""));
+        values.put(
+                Key.BACKUP_S3_REGION,
+                region != null
+                        ? region
+                        : variable("AWS_REGION", "AWS_DEFAULT_REGION").orElse(""));
+        values.put(Key.BACKUP_S3_PATH_STYLE, Objects.toString(pathStyle, ""));
+        values.put(Key.BACKUP_S3_CA_FILE, Objects.toString(caFile, ""));
+        values.put(Key.BACKUP_S3_PROXY, Objects.toString(proxy, ""));
+        values.put(Key.BACKUP_S3_CREDENTIALS_FILE, Objects.toString(credentialsFile, ""));
+        values.put(Key.BACKUP_S3_PROFILE, Objects.toString(profile, ""));
+        values.values().removeIf(String::isEmpty);
+        return values;
     }
 
     /** Returns the value of the first of these variables that is set. */

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
@@ -61,14 +62,44 @@ final class S3Target implements BackupTarget {
     }
 
     @Override
-    public List<StoredObject> list(String folder) throws IOException {
+    public List<StoredObject> list(String folder, String after, int max) throws IOException {
+        int prefixChars = root.keyOf("").length();
+        List<StoredObject> objects = new ArrayList<>();
+        forEachPage(folder, after, page -> {
+            for (S3Object object : page.contents()) {
+                String name = object.key().substring(prefixChars);
+                // not the empty object with which a console marks a folder
+                if (ObjectNames.isValid(name) && name.compareTo(after) > 0) {
+                    objects.add(new StoredObject(name, object.size(), object.lastModified()));
+                }
+            }
+            return objects.size() < max;
+        });
+        objects.sort(Comparator.comparing(StoredObject::name));
+        return objects.subList(0, Math.min(max, objects.size()));
+    }
+
+    @Override
+    public List<String> folders(String folder) throws IOException {
+        int prefixChars = root.keyOf("").length();
+        List<String> folders = new ArrayList<>();
+        forEachPage(folder, "", page -> {
+            page.commonPrefixes().forEach(found -> folders.add(found.prefix().substring(prefixChars)));
+            return folders.size() < LISTED_MAX;
+        });
+        return folders.stream().sorted().toList();
+    }
+
+    /** Passes the pages of a listing to {@code consumer}, for as long as it returns true. */
+    private void forEachPage(String folder, String after, Predicate<ListObjectsV2Response> consumer)
+            throws IOException {
         String prefix = root.keyOf(ObjectNames.checkedFolder(folder));
-        return call("list", folder, client -> {
-            List<StoredObject> objects = new ArrayList<>();
+        run("list", folder, client -> {
             Set<String> tokens = new HashSet<>();
             ListObjectsV2Request.Builder request = ListObjectsV2Request.builder()
                     .bucket(bucket)
                     .prefix(prefix)
+                    .startAfter(after.isEmpty() ? null : root.keyOf(after))
                     .delimiter("/")
                     .maxKeys(limits.pageKeys());
             while (true) {
@@ -76,18 +107,11 @@ final class S3Target implements BackupTarget {
                 if (page.isTruncated() == null) {
                     throw new AgentException(ExitCode.USAGE, "the response is not an S3 listing; check the endpoint");
                 }
-                for (S3Object object : page.contents()) {
-                    String name = folder + object.key().substring(prefix.length());
-                    if (ObjectNames.isValid(name)) { // not the empty object with which a console marks a folder
-                        objects.add(new StoredObject(name, object.size(), object.lastModified()));
-                    }
+                if (!consumer.test(page) || !page.isTruncated()) {
+                    return;
                 }
-                if (objects.size() > LISTED_MAX || tokens.size() > LISTED_MAX) {
+                if (tokens.size() > LISTED_MAX) {
                     throw TargetException.tooManyObjects(location(folder));
-                }
-                if (!page.isTruncated()) {
-                    objects.sort(Comparator.comparing(StoredObject::name));
-                    return objects;
                 }
                 if (page.nextContinuationToken() == null || !tokens.add(page.nextContinuationToken())) {
                     throw new AgentException(
@@ -193,7 +217,9 @@ final class S3Target implements BackupTarget {
                         request.bucket(bucket).delete(all -> all.objects(keys).quiet(true)));
                 return response.errors().isEmpty() ? List.of() : names;
             } catch (S3Exception e) {
-                if (Set.of(400, 405, 501).contains(e.statusCode())) { // a server without DeleteObjects
+                // a server without DeleteObjects, or one that allows the request only with permissions on the whole
+                // bucket
+                if (Set.of(400, 403, 405, 501).contains(e.statusCode())) {
                     return names;
                 }
                 throw e;

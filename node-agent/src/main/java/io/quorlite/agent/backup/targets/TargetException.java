@@ -29,7 +29,7 @@ public final class TargetException extends IOException {
     static TargetException tooManyObjects(String location) {
         return new TargetException(
                 ExitCode.USAGE,
-                location + " has more than " + BackupTarget.LISTED_MAX + " objects; use a location of its own for"
-                        + " backups, or a shorter retention");
+                location + " has more than " + BackupTarget.LISTED_MAX
+                        + " objects; use a location of its own for backups");
     }
 }

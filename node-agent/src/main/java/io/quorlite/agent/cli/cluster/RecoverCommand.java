@@ -3,6 +3,7 @@ package io.quorlite.agent.cli.cluster;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.client.Endpoint;
+import io.quorlite.agent.backup.continuous.SharedSettings;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ClientCertificate;
 import io.quorlite.agent.cli.common.GroupCommand;
@@ -12,6 +13,7 @@ import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
 import io.quorlite.agent.config.TextFile;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
@@ -298,6 +300,12 @@ public final class RecoverCommand extends GroupCommand {
                     .filter(member -> member.id() != position.memberId())
                     .toList();
             progress.say(retirementInstructions(leftBehind));
+            String target = SharedSettings.lastKnown(folder).text(Key.BACKUP_CONTINUOUS_TARGET);
+            if (!target.isEmpty()) {
+                progress.say("The continuous backup in " + target
+                        + " continues as a new timeline. The old one may have later changes of the"
+                        + " other members: node-agent backup list " + target + global.dataDirOption());
+            }
             if (folder.isInitialised()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
                 progress.done("node " + own.name() + " started", "revision " + status.revision());

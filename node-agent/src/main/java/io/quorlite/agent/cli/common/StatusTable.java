@@ -87,7 +87,14 @@ public final class StatusTable {
                 ? "no base backup yet"
                 : "restorable from " + RecoveryTime.formatStart(Instant.parse(backup.earliest())) + ", last change "
                         + RecoveryTime.formatSeconds(Instant.parse(backup.latest()));
-        return "continuous backup to " + backup.target() + " by " + backup.node() + ": " + restorable + "\n";
+        ContinuousStatus.Drill drill = backup.drill();
+        String proven = drill == null
+                ? ""
+                : drill.proven() == null
+                        ? ", not proven yet"
+                        : ", proven " + RecoveryTime.formatSeconds(Instant.parse(drill.proven()));
+        return "continuous backup to " + backup.target() + " by " + backup.node() + ": " + restorable + proven
+                + (backup.timeline() > 1 ? " (timeline " + backup.timeline() + ")" : "") + "\n";
     }
 
     private static String highAvailability(ClusterStatus status, Colours colours) {

@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             BackupCreateCommand.class,
             BackupCommand.Verify.class,
+            BackupDrillCommand.class,
             BackupListCommand.class,
             BackupPruneCommand.class,
             BackupScheduleCommand.class

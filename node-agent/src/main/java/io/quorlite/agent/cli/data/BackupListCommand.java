@@ -6,6 +6,7 @@ import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.backup.continuous.ContinuousSettings;
 import io.quorlite.agent.backup.continuous.RecoveryTime;
 import io.quorlite.agent.backup.continuous.RestorableSpan;
+import io.quorlite.agent.backup.continuous.SharedSettings;
 import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.StatusTable;
@@ -73,7 +74,8 @@ final class BackupListCommand extends AgentCommand {
             return List.of(location);
         }
         Configuration config = Configuration.load(Map.of(), System.getenv(), folder().config());
-        ContinuousSettings continuous = ContinuousSettings.of(config, folder().root());
+        ContinuousSettings continuous =
+                ContinuousSettings.of(SharedSettings.lastKnown(folder()).applyTo(config), folder().root());
         return Stream.concat(
                         scheduledLocations(BackupSettings.of(config, folder().root())).stream(),
                         Stream.ofNullable(continuous).map(ContinuousSettings::target))
@@ -112,12 +114,15 @@ final class BackupListCommand extends AgentCommand {
             TextTable table = new TextTable("CREATED (UTC)", "REVISION", "SIZE", "CLUSTER", "FILE");
             entries.forEach(entry -> addRow(table, entry));
             out().print(entries.isEmpty() ? "" : table);
-            spans.forEach(span -> out().println(describe(span)));
+            boolean numbered = spans.stream().anyMatch(span -> span.timeline() > 1);
+            spans.forEach(span -> out().println(describe(span, numbered)));
         }
     }
 
-    private static String describe(RestorableSpan span) {
-        return "continuous backup of cluster " + StatusTable.shortId(span.clusterId())
+    private static String describe(RestorableSpan span, boolean numbered) {
+        return "continuous backup"
+                + (span.clusterId().isEmpty() ? "" : " of cluster " + StatusTable.shortId(span.clusterId()))
+                + (numbered ? ", timeline " + span.timeline() : "")
                 + (span.encrypted() ? ", encrypted" : "") + ": from "
                 + RecoveryTime.formatStart(span.earliest()) + " (revision " + span.firstRevision() + ") to "
                 + RecoveryTime.format(span.latest().toEpochMilli()) + " (revision " + span.lastRevision() + ")";
@@ -126,6 +131,7 @@ final class BackupListCommand extends AgentCommand {
     private static Map<String, Object> fields(RestorableSpan span) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("target", span.target());
+        fields.put("timeline", span.timeline());
         fields.put("clusterId", span.clusterId());
         fields.put("encrypted", span.encrypted());
         fields.put("earliest", span.earliest().toString());

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.backup.continuous.Recovery;
 import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.error.AgentException;
@@ -30,6 +31,19 @@ final class BackupSource {
     @Nullable Long toRevision;
 
     @Option(
+            names = "--timeline",
+            paramLabel = "N",
+            description =
+                    "Use this timeline of a continuous backup (default: the newest one, or the one that has the time or revision).")
+    @Nullable Integer timeline;
+
+    @Option(
+            names = "--ignore-hash-mismatch",
+            description =
+                    "Replay a continuous backup past a state hash that differs. The result may mix two histories.")
+    boolean ignoreHashMismatch;
+
+    @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
             description = "Decrypt the backup with the passphrase in the first line of this file.")
@@ -46,7 +60,7 @@ final class BackupSource {
 
     /** Returns whether the user selected a point of a continuous backup. */
     boolean hasPoint() {
-        return toTime != null || toRevision != null;
+        return toTime != null || toRevision != null || timeline != null;
     }
 
     /** Opens the backup that the user named. Closing the result deletes any temporary files. */
@@ -56,13 +70,17 @@ final class BackupSource {
             var unused = S3Options.location(source); // rejects an invalid URL
         }
         DecryptedFile opened = new BackupOpener(
-                        passphraseFile, bareEtcdDatabase, () -> s3.settings(command), new SourceProgress(command))
+                        passphraseFile,
+                        bareEtcdDatabase,
+                        () -> s3.settings(command),
+                        Recovery.Options.of(timeline == null ? 0 : timeline, ignoreHashMismatch),
+                        new SourceProgress(command))
                 .open(source, point);
         if (opened == null) {
             throw new AgentException(
                     ExitCode.USAGE,
                     "NOT_CONTINUOUS",
-                    "Cannot use " + (toTime != null ? "--to-time" : "--to-revision")
+                    "Cannot use " + (toTime != null ? "--to-time" : toRevision != null ? "--to-revision" : "--timeline")
                             + ": there is no continuous backup in " + source + ".",
                     "Name the directory or S3 prefix of the setting backup.continuous.target.");
         }
@@ -73,6 +91,9 @@ final class BackupSource {
         if (toTime != null && toRevision != null) {
             throw new AgentException(ExitCode.USAGE, "--to-time and --to-revision cannot be used together");
         }
+        if (timeline != null && timeline < 1) {
+            throw new AgentException(ExitCode.USAGE, "--timeline: timelines start at 1, not " + timeline);
+        }
         if (toRevision != null) {
             if (toRevision < 1 || toRevision == Long.MAX_VALUE) {
                 throw new AgentException(
@@ -81,7 +102,7 @@ final class BackupSource {
             return RecoveryPoint.atRevision(toRevision);
         }
         return toTime == null
-                ? null
+                ? timeline == null ? null : RecoveryPoint.LATEST
                 : RecoveryPoint.atTime(RecoveryTimeParser.parse(toTime, Instant.now(), ZoneId.systemDefault())
                         .toEpochMilli());
     }

@@ -1,8 +1,11 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.admin.api.CreateTokenRequest;
 import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.backup.VerifiedFile;
 import io.quorlite.agent.cli.cluster.RecoverCommand;
+import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
@@ -13,12 +16,15 @@ import io.quorlite.agent.cli.lifecycle.OldData;
 import io.quorlite.agent.cli.lifecycle.RestoredFolder;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.error.Suggestion;
+import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.restore.BackupContinuation;
 import io.quorlite.agent.restore.CaChoice;
 import io.quorlite.agent.restore.DecryptedFile;
 import io.quorlite.agent.restore.StoppedRestore;
@@ -56,7 +62,10 @@ import picocli.CommandLine.Parameters;
 public final class RestoreCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    @Parameters(paramLabel = "SOURCE", description = "The backup, from 'backup create' or 'etcdctl snapshot save'.")
+    @Parameters(
+            paramLabel = "SOURCE",
+            description =
+                    "A backup file or an etcd snapshot, or the target of a continuous backup. It may be an s3:// URL.")
     String source = "";
 
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
@@ -102,6 +111,12 @@ public final class RestoreCommand extends AgentCommand {
             names = "--new-ca",
             description = "Create a new CA for a stopped node's new cluster, even if the backup includes the old one.")
     boolean newCa;
+
+    @Option(
+            names = "--no-continue-backup",
+            description =
+                    "Give a stopped or fresh node's new cluster no continuous backup. Use it for a trial beside the running cluster.")
+    boolean noContinueBackup;
 
     @Mixin
     final BackupSource backupSource = new BackupSource();
@@ -166,6 +181,7 @@ public final class RestoreCommand extends AgentCommand {
         StoppedRestore restore = new StoppedRestore(folder, decrypted, source, bump());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
         CaChoice ca = CaChoice.of(decrypted.clusterCa(), newCa, restored.settings(), source);
+        BackupContinuation continuation = restore.continuation(folder, restored.settings(), !noContinueBackup);
         long revision = restore.firstRevision();
         if (!force && !othersRunning) {
             restore.requireOthersStopped(RecoverCommand::listens);
@@ -173,7 +189,16 @@ public final class RestoreCommand extends AgentCommand {
         ProgressLines progress = new ProgressLines(this);
         KeyPreview keys = KeyPreview.ofStopped(this, folder, decrypted.file(), dryRun);
         if (verified != null) {
-            printDryRun(progress, revision, verified, restored, restore.others(), restore.changes(), keys, ca);
+            printDryRun(
+                    progress,
+                    revision,
+                    verified,
+                    restored,
+                    restore.others(),
+                    restore.changes(),
+                    keys,
+                    ca,
+                    continuation);
             return ExitCode.OK;
         }
         keys.print(progress);
@@ -182,14 +207,22 @@ public final class RestoreCommand extends AgentCommand {
             Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + source + "?");
         }
         AtomicReference<Backup> backup = new AtomicReference<>();
-        Path aside = restored.make(settings -> backup.set(restore.build(settings, ca)));
+        Path aside = restored.make(settings -> backup.set(restore.build(settings, ca)), continuation.settings());
         progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
         if (aside != null) {
             progress.done("old data", "moved to " + aside);
         }
         NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         progress.done("node " + status.name() + " started", "revision " + status.revision());
-        report(progress, folder, status, restore.others(), aside, ca);
+        report(
+                progress,
+                folder,
+                status,
+                restore,
+                aside,
+                ca,
+                continuation,
+                restored.settings().secured() ? joinToken(restore) : null);
         return ExitCode.OK;
     }
 
@@ -227,7 +260,8 @@ public final class RestoreCommand extends AgentCommand {
             List<Member> others,
             List<String> changes,
             KeyPreview keys,
-            CaChoice ca) {
+            CaChoice ca,
+            BackupContinuation continuation) {
         NodeSettings settings = restored.settings();
 
         progress.done("backup is whole", "backup verified", BackupCommand.describe(backup));
@@ -239,6 +273,7 @@ public final class RestoreCommand extends AgentCommand {
         keys.print(progress);
         changes.forEach(progress::say);
         ca.plan().forEach(progress::say);
+        continuation.plan().forEach(progress::say);
         others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
         progress.say("Nothing was changed.");
         Map<String, Object> result = new LinkedHashMap<>();
@@ -249,34 +284,53 @@ public final class RestoreCommand extends AgentCommand {
         result.put("movesDataAside", restored.replacesData());
         result.put("changes", changes);
         result.put("keepsCa", ca.keepsCa());
+        result.put("continuousTarget", Objects.requireNonNullElse(continuation.target(), ""));
         keys.addTo(result);
         progress.result("Restoration", result);
+    }
+
+    /** Creates a token for the other nodes. Returns null if that fails, because the restore itself has succeeded. */
+    private @Nullable TokenReply joinToken(StoppedRestore restore) {
+        try {
+            CreateTokenRequest request =
+                    new CreateTokenRequest(null, restore.joiningNodes(), "auto", null, "created by restore");
+            return Json.read(
+                    AdminClients.local(this).call("POST", "/v1/tokens", request, timeout(LIMIT)), TokenReply.class);
+        } catch (AgentException e) {
+            return null;
+        }
     }
 
     private void report(
             ProgressLines progress,
             DataFolder folder,
             NodeStatus status,
-            List<Member> others,
+            StoppedRestore restore,
             @Nullable Path aside,
-            CaChoice ca) {
+            CaChoice ca,
+            BackupContinuation continuation,
+            @Nullable TokenReply token) {
         String id = StatusTable.shortId(status.clusterId());
-        progress.say("Cluster " + id + " is ready, with one node. To add each other node, run here: node-agent add-node"
-                + global.dataDirOption() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
-        if (!others.isEmpty()) {
+        progress.say("Cluster " + id + " is ready, with one node.");
+        if (!restore.others().isEmpty()) {
             progress.say("The old cluster's other members must not start with their old data: a quorum of them"
                     + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
                     + Suggestion.on("each of them", "reset --yes"));
         }
         ca.outcome(folder).forEach(progress::say);
-        if (decrypted.lastRevision() > 0) {
-            progress.say("The new cluster cannot continue the backup in " + source
-                    + ". Give each node a new target: node-agent config set backup.continuous.target=TARGET"
-                    + global.dataDirOption());
-        }
+        continuation.outcome().forEach(progress::say);
         if (aside != null) {
             progress.say("To return to the old data: node-agent stop" + global.dataDirOption()
                     + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside));
+        }
+        if (token == null) {
+            progress.say("To add each other node, run here: node-agent add-node" + global.dataDirOption() + "; then: "
+                    + Suggestion.on("that node", "join --reset <token>"));
+        } else {
+            progress.say("Run this on each other host (valid "
+                    + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + token.uses() + " times):");
+            progress.say("");
+            progress.say("    node-agent join " + (restore.others().isEmpty() ? "" : "--reset ") + token.token());
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");
@@ -285,6 +339,8 @@ public final class RestoreCommand extends AgentCommand {
         result.put("name", status.name());
         result.put("revision", String.valueOf(status.revision()));
         result.put("keepsCa", ca.keepsCa());
+        result.put("continuousTarget", Objects.requireNonNullElse(continuation.target(), ""));
+        result.put("joinToken", token == null ? "" : token.token());
         result.put("movedTo", aside == null ? "" : aside.toString());
         progress.result("Restoration", result);
         if (global.output == OutputForm.QUIET) {

@@ -1,11 +1,13 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.backup.continuous.SharedSettings;
 import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.backup.targets.S3Location;
 import io.quorlite.agent.backup.targets.S3Settings;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import java.nio.file.Files;
@@ -55,7 +57,8 @@ final class S3Options {
         Path file = folder.config();
         // another user's node must not keep this user from reading a backup
         Path readable = Files.isReadable(file) || Files.notExists(file) ? file : Path.of("/dev/null");
-        S3Settings node = S3Settings.of(Configuration.load(Map.of(), System.getenv(), readable), folder.root());
+        S3Settings node =
+                S3Settings.of(known(folder, Configuration.load(Map.of(), System.getenv(), readable)), folder.root());
         return new S3Settings(
                 endpoint == null ? node.endpoint() : parse("--s3-endpoint", endpoint, S3Settings::parseEndpoint),
                 region == null ? node.region() : parse("--s3-region", region, S3Settings::parseRegion),
@@ -65,6 +68,14 @@ final class S3Options {
                 credentialsFile == null ? node.credentialsFile() : credentialsFile.toAbsolutePath(),
                 profile == null ? node.profile() : profile,
                 node.variables());
+    }
+
+    /** Adds the cluster's settings of the continuous backup, unless the node has an endpoint of its own, which may be for scheduled backups. */
+    private static Configuration known(DataFolder folder, Configuration own) {
+        return own.text(Key.BACKUP_S3_ENDPOINT).isBlank()
+                        || !own.text(Key.BACKUP_CONTINUOUS_TARGET).isBlank()
+                ? SharedSettings.lastKnown(folder).applyTo(own)
+                : own;
     }
 
     /**

@@ -7,7 +7,10 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.restore.BackupOpener;
+import io.quorlite.internal.backup.changes.RecoveryPoint;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Locale;
 
 /** Prints the progress of a download or a replay on standard error, because standard output is for the command's result. */
 final class SourceProgress implements BackupOpener.Listener {
@@ -32,11 +35,26 @@ final class SourceProgress implements BackupOpener.Listener {
     }
 
     @Override
-    public void replayed(Recovery.Result result) {
+    public void replayed(RecoveryPoint point, Recovery.Result result) {
         lines.done(
                 "changes replayed",
                 "up to " + RecoveryTime.format(result.millis())
-                        + (result.isEnd() ? ", the last change in the backup" : ""));
+                        + (result.isEnd() ? ", the last change in the backup" : "")
+                        + (result.timeline() > 1 ? " (timeline " + result.timeline() + ")" : ""));
+        if (point.isTime()) {
+            lines.done("time", RecoveryTime.format(point.millis()) + precision(point, result));
+        }
+    }
+
+    private static String precision(RecoveryPoint point, Recovery.Result result) {
+        Duration uncertainty = result.uncertainty();
+        if (result.isEnd() && point.millis() > result.millis()) {
+            return "; a change after the last one in the backup would be missing if it was never uploaded";
+        }
+        return uncertainty == null
+                ? "; uncertainty unknown, because the uploading node timed the next change, and may have applied it late"
+                : String.format(
+                        Locale.ROOT, "; uncertainty %.1f s, by the leader's clock", uncertainty.toMillis() / 1_000.0);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.agent.admin.routes.RunningConfiguration.Change;
 import io.quorlite.agent.admin.routes.RunningConfiguration.State;
+import io.quorlite.agent.backup.continuous.SharedSettings;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.Output;
@@ -40,6 +42,7 @@ import picocli.CommandLine.Parameters;
             "Changes settings, and saves them in config.d/90-set.yaml next to the configuration file."
                     + " A running node applies log.level, log.format, storage.*, compaction.*, backup.* and tls.san"
                     + " immediately. Other settings need a restart, or are rejected if they are fixed by init or join.",
+            "The settings of the continuous backup apply to the whole cluster.",
             "After you edit a configuration file by hand, reload it with kill -HUP or systemctl reload."
         })
 public final class ConfigSetCommand extends AgentCommand {
@@ -134,7 +137,32 @@ public final class ConfigSetCommand extends AgentCommand {
                 states.put(key, "needs restart: node-agent restart --data-dir " + folder.root());
             }
         }
+        share(node, wanted, states);
         return states;
+    }
+
+    /** Makes the settings of the continuous backup the cluster's, even those whose value this node already had. */
+    private void share(AdminClient node, Map<Key, String> wanted, Map<Key, String> states) {
+        List<Key> keys =
+                wanted.keySet().stream().filter(SharedSettings.KEYS::contains).toList();
+        if (keys.isEmpty()) {
+            return;
+        }
+        try {
+            SharedSettings before = SharedSettings.lastKnown(folder());
+            var request = new ContinuousBackupRoutes.ShareRequest(
+                    keys.stream().map(Key::path).toList());
+            var unused = node.call("POST", ContinuousBackupRoutes.SETTINGS, request, timeout(CALL));
+            SharedSettings after = SharedSettings.lastKnown(folder());
+            keys.stream()
+                    .filter(key -> !before.text(key).equals(after.text(key)))
+                    .forEach(key -> states.put(key, "applied"));
+        } catch (AgentException e) {
+            if (e.exitCode() != ExitCode.VERSION_SKEW) {
+                keys.forEach(
+                        key -> states.put(key, "saved on this node, but not yet for the cluster: " + e.getMessage()));
+            }
+        }
     }
 
     private void show(Map<Key, String> wanted, Map<Key, String> states, Path dropIn) {

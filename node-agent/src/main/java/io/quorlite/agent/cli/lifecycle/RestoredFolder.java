@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.lifecycle;
 
+import io.quorlite.agent.config.ConfigFiles;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.InPlaceMove;
@@ -94,9 +95,10 @@ public final class RestoredFolder {
      * Builds the restored data directory and, if a node already exists, replaces that node's directory with it. On
      * failure the previous data is kept.
      *
+     * @param added settings to add to the node's configuration
      * @return the old data's new location, or null if there was no old data
      */
-    public @Nullable Path make(Data data) throws IOException {
+    public @Nullable Path make(Data data, Map<Key, String> added) throws IOException {
         NodeSettings settings = settings();
         if (replacesData()) {
             delete(staging.root(), List.of()); // delete files that an interrupted restore left in the staging directory
@@ -112,6 +114,9 @@ public final class RestoredFolder {
                 copySettings();
             } else {
                 setup.write();
+            }
+            if (!added.isEmpty()) {
+                ConfigFiles.set(staging.config(), added);
             }
             if (replacesData()) {
                 copyOwnership();

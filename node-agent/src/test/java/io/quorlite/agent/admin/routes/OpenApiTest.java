@@ -12,6 +12,7 @@ import io.quorlite.agent.admin.api.EventsStep;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.api.StopCheck;
 import io.quorlite.agent.admin.api.TokenReply;
+import io.quorlite.agent.backup.continuous.RestoreDrill;
 import io.quorlite.agent.http.ErrorReply;
 import io.quorlite.agent.join.JoinGrant;
 import io.quorlite.agent.join.JoinRequest;
@@ -56,6 +57,7 @@ class OpenApiTest {
             entry("IssueRequest", IssueRoute.IssueRequest.class),
             entry("JoinRequest", JoinRequest.class),
             entry("LeaderRequest", MemberOperations.MoveLeaderRequest.class),
+            entry("ShareSettingsRequest", ContinuousBackupRoutes.ShareRequest.class),
             entry("RoleRequest", MemberOperations.RoleRequest.class),
             entry("RotationRequest", CertificateOperations.RotationRequest.class),
             entry("SqlTokenRequest", SqlTokenRoutes.SqlTokenRequest.class),
@@ -70,6 +72,7 @@ class OpenApiTest {
             entry("ClusterStatus", ClusterStatus.class),
             entry("DatabaseList", DatabaseRoutes.Names.class),
             entry("DefragResult", DefragRoute.DefragResult.class),
+            entry("DrillProof", RestoreDrill.Proof.class),
             entry("Error", ErrorReply.class),
             entry("EventsCleanupResult", EventsStep.class),
             entry("JoinGrant", JoinGrant.class),

@@ -1,5 +1,7 @@
 package io.quorlite.agent.admin.status;
 
+import io.quorlite.internal.raft.log.Disk;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
@@ -462,7 +464,20 @@ class ClusterSummaryTest {
     private static List<String> continuousWarnings(
             ClusterStatus cluster, String node, long revision, long pendingSeconds, @Nullable String failure) {
         return BackupWarnings.withContinuous(
-                        cluster, new ContinuousStatus("/backups", node, null, null, revision, pendingSeconds, failure))
+                        cluster,
+                        new ContinuousStatus(
+                                "/backups",
+                                node,
+                                null,
+                                null,
+                                revision,
+                                pendingSeconds,
+                                failure,
+                                1,
+                                Map.of(),
+                                List.of(),
+                                null),
+                        Instant.EPOCH)
                 .warnings()
                 .stream()
                 .map(warning -> warning.code() + " " + warning.text())

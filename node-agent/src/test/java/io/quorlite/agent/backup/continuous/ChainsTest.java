@@ -44,15 +44,4 @@ class ChainsTest {
                         new Span(base(35), segment(31, 40)),
                         new Span(base(50), base(50)));
     }
-
-    @Test
-    void keepsEverythingThatOldestRetainedTimeNeeds() {
-        Chains chains = new Chains(List.of(
-                segment(1, 9), base(10), segment(10, 20), segment(21, 30), base(25), segment(31, 40), base(40)));
-        assertThat(chains.expiredAt(0)).containsExactly(segment(1, 9));
-        assertThat(chains.expiredAt(24_999)).containsExactly(segment(1, 9));
-        assertThat(chains.expiredAt(39_999)).containsExactly(base(10), segment(1, 9), segment(10, 20));
-        assertThat(chains.expiredAt(Long.MAX_VALUE)).hasSize(6).doesNotContain(base(40));
-        assertThat(new Chains(List.of(segment(1, 9))).expiredAt(Long.MAX_VALUE)).isEmpty();
-    }
 }

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A target that counts its uploads, and fails on request. */
+/** A target that counts its uploads, forbids overwrites, and fails on request. */
 final class FaultyTarget implements BackupTarget {
     enum Fault {
         NONE,
@@ -22,6 +22,7 @@ final class FaultyTarget implements BackupTarget {
 
     private final BackupTarget real;
     private final AtomicInteger uploads = new AtomicInteger();
+    private final AtomicInteger listed = new AtomicInteger();
     private volatile Fault fault = Fault.NONE;
 
     FaultyTarget(BackupTarget real) {
@@ -49,8 +50,20 @@ final class FaultyTarget implements BackupTarget {
     }
 
     @Override
-    public List<StoredObject> list(String folder) throws IOException {
-        return reach().list(folder);
+    public List<StoredObject> list(String folder, String after, int max) throws IOException {
+        List<StoredObject> objects = reach().list(folder, after, max);
+        listed.addAndGet(objects.size());
+        return objects;
+    }
+
+    @Override
+    public List<String> folders(String folder) throws IOException {
+        return reach().folders(folder);
+    }
+
+    /** Returns the number of objects that listings have returned. */
+    int listed() {
+        return listed.get();
     }
 
     @Override
@@ -71,12 +84,15 @@ final class FaultyTarget implements BackupTarget {
         if (fault == Fault.FULL) {
             throw new IOException("the target is full");
         }
+        if (reach().find(name).isPresent()) {
+            throw new IOException("the target forbids overwriting " + name);
+        }
         reach().put(name, file);
     }
 
     @Override
     public boolean putIfAbsent(String name, byte[] content) throws IOException {
-        uploads.incrementAndGet();
+        uploads.addAndGet(name.contains(BackupTimeline.HEADS) ? 0 : 1);
         return reach().putIfAbsent(name, content);
     }
 

@@ -14,10 +14,15 @@ import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.changes.ChangeFeed;
+import io.quorlite.internal.backup.changes.ChangeStreams;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.internal.support.FileTrees;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
+import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores from a backup with a base backup at 14:00, and one change of keys and rows at each of 14:01, 14:02 and 14:03. */
 @Timeout(180)
@@ -46,6 +53,8 @@ class RecoveryTest {
     @BeforeEach
     void record() throws Exception {
         uploads = new UploadingMembers(temp);
+        open().close();
+        UploadLoopTest.copyTree(temp.resolve("data"), temp.resolve("image"));
         try (Datastore store = open()) {
             get(store.databases().create("app"));
             ClientData.execute(store, "app", "CREATE TABLE t (id INTEGER PRIMARY KEY, v BLOB)");
@@ -127,10 +136,107 @@ class RecoveryTest {
                 OutputStream out =
                         Envelope.of(null).wrap(Files.newOutputStream(segment), ChainLink.context(link.firstIndex()))) {
             put(store, "later", "1");
-            assertThat(feed.writeSegment("another history", link.firstIndex() - 1, out))
+            assertThat(feed.writeSegment("another history", link.firstIndex() - 1, null, Duration.ZERO, out))
                     .isNotNull();
         }
         assertStopsAfterFirstMinute("The segment " + segment + " is corrupt: it belongs to another cluster");
+    }
+
+    /** Release 0.3 could append to a timeline after a rollback. Its segments do not name their predecessor's hash. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusesSegmentOfRolledBackClusterAndNamesLastGoodPoint(boolean chained) throws Exception {
+        long index = uploads.chains().lastIndex();
+        String history;
+        try (BackupTarget target = uploads.open()) {
+            history = Objects.requireNonNull(TargetMarker.read(new BackupTimeline(target, 1)))
+                    .history();
+        }
+        long late = uploads.advance(Duration.ofMinutes(10));
+        try (Datastore other = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("image")));
+                ChangeFeed feed = other.openChangeFeed(() -> late)) {
+            while (feed.appliedIndex() < index + 5) {
+                put(other, "of the other history", "1");
+            }
+            Path file = temp.resolve("segment");
+            ChangeFeed.Written written;
+            try (OutputStream out = Envelope.of(null).wrap(Files.newOutputStream(file), ChainLink.context(index + 1))) {
+                written = Objects.requireNonNull(
+                        feed.writeSegment(history, index, chained ? 42L : null, Duration.ZERO, out));
+            }
+            Files.move(
+                    file,
+                    uploads.directory.resolve(
+                            new ChainLink(index + 1, written.lastIndex(), late, written.revision()).name()));
+        }
+
+        for (RecoveryPoint point : List.of(
+                RecoveryPoint.LATEST, RecoveryPoint.atTime(times.get(3) + 1_000), RecoveryPoint.atRevision(5))) {
+            AgentException failure = failureAt(point);
+            assertThat(failure).hasMessageEndingWith("The last good point is revision 4 at 2027-01-05 14:03:00 UTC.");
+            assertThat(failure.exitCode()).isEqualTo(ExitCode.CORRUPTION);
+        }
+        assertThat(uploads.restore(RecoveryPoint.atTime(times.get(3)))).isEqualTo(data.get(3));
+        uploads.pastMismatch = true;
+        assertThat(uploads.restore(RecoveryPoint.LATEST).keys()).hasSize(4);
+        assertThat(uploads.warnings).singleElement().asString().contains("may mix two histories");
+    }
+
+    /** An uploader of release 0.3 that was restarted during an outage gave its entries the time of the restart. */
+    @Test
+    void takesTheEarlierTimeIfTwoUploadersWroteTheSameEntries() throws Exception {
+        long first = Objects.requireNonNull(ChainLink.parse(
+                        uploads.directory.relativize(segmentOf(1)).toString()))
+                .firstIndex();
+        long late = uploads.advance(Duration.ofHours(1));
+        List<ChainLink> segments = uploads.chains().segmentsAfter(first - 1);
+        ChainLink last = segments.get(segments.size() - 1);
+        try (BackupTarget target = uploads.open();
+                ByteArrayOutputStream merged = new ByteArrayOutputStream()) {
+            BackupTimeline timeline = new BackupTimeline(target, 1);
+            ChangeStreams.merge(
+                    segments.stream()
+                            .<ChangeStreams.Segment>map(link -> () -> timeline.open(link, Envelope.of(null)))
+                            .toList(),
+                    first,
+                    last.lastIndex(),
+                    merged);
+            String content = merged.toString(StandardCharsets.ISO_8859_1);
+            for (long time : times) {
+                content = content.replace(asBytes(time), asBytes(late));
+            }
+            Path file = uploads.directory.resolve(new ChainLink(first, last.lastIndex(), late, last.revision()).name());
+            try (OutputStream out = Envelope.of(null).wrap(Files.newOutputStream(file), ChainLink.context(first))) {
+                out.write(content.getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+
+        assertThat(uploads.restore(RecoveryPoint.atTime(times.get(2) + 1))).isEqualTo(data.get(2));
+    }
+
+    private static String asBytes(long number) {
+        return new String(ByteBuffer.allocate(Long.BYTES).putLong(number).array(), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void asksForTimelineIfTrialRestoreRanBesideTheCluster() throws Exception {
+        uploads.restore(RecoveryPoint.LATEST);
+        uploads.continues = Objects.requireNonNull(uploads.result).history();
+        long both = uploads.advance(Duration.ofMinutes(1));
+        try (Datastore trial = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("trial")));
+                Datastore store = open()) {
+            uploads.start("trial", trial);
+            uploads.awaitUploaded(trial);
+            uploads.start("n1", store);
+            change(store, Duration.ofMinutes(1));
+            uploads.close();
+        }
+
+        assertThat(failureAt(RecoveryPoint.LATEST))
+                .hasMessageStartingWith("The backup has two latest states: timeline 1 has a change at");
+        assertThat(failureAt(RecoveryPoint.atTime(both))).hasMessageContaining("timeline");
+        uploads.timeline = 1;
+        assertThat(uploads.restore(RecoveryPoint.LATEST)).isEqualTo(data.get(4));
     }
 
     private void assertStopsAfterFirstMinute(String problem) {
@@ -144,9 +250,8 @@ class RecoveryTest {
 
     @Test
     void detectsLossOfNewestSegment() throws Exception {
-        String newest =
-                Files.readString(uploads.directory.resolve(TargetMarker.HEAD)).strip();
-        Files.delete(uploads.directory.resolve(newest));
+        List<ChainLink> segments = uploads.chains().segments();
+        Files.delete(uploads.directory.resolve(segments.get(segments.size() - 1).name()));
         assertThat(failureAt(RecoveryPoint.LATEST))
                 .hasMessageContaining("is missing. The last point that can be reached is revision 3");
     }
@@ -154,9 +259,14 @@ class RecoveryTest {
     @Test
     void needsNeitherMarkerNorHead() throws Exception {
         Files.delete(uploads.directory.resolve(TargetMarker.NAME));
-        Files.writeString(uploads.directory.resolve(TargetMarker.HEAD), "garbage");
+        Files.writeString(uploads.directory.resolve("head"), "garbage");
+        FileTrees.delete(uploads.directory.resolve(BackupTimeline.HEADS));
         try (BackupTarget target = uploads.open()) {
             assertThat(Recovery.isIn(target)).isTrue();
+            assertThat(RestorableSpan.in(target)).singleElement().satisfies(span -> {
+                assertThat(span.lastRevision()).isEqualTo(4);
+                assertThat(span.clusterId()).hasSize(16);
+            });
         }
         assertThat(uploads.restore(RecoveryPoint.LATEST)).isEqualTo(data.get(3));
     }
@@ -165,6 +275,7 @@ class RecoveryTest {
     void fallsBackOnOlderBaseBackup() throws Exception {
         try (Datastore store = open()) {
             uploads.start("n1", store);
+            uploads.awaitMarked("n1");
             change(store, Duration.ofDays(2));
             await("a base backup of that change, and the segments up to it", () -> {
                 Chains chains = uploads.chains();

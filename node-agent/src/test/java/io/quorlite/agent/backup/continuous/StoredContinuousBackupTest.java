@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.backup.format.PassphraseRequiredException;
+import io.quorlite.agent.config.Key;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,5 +57,33 @@ class StoredContinuousBackupTest {
         assertThatThrownBy(() -> stored.restore(RecoveryPoint.LATEST)).isInstanceOf(WrongPassphraseException.class);
         stored.passphraseFile = null;
         assertThatThrownBy(() -> stored.restore(RecoveryPoint.LATEST)).isInstanceOf(PassphraseRequiredException.class);
+    }
+
+    /**
+     * Real nodes wrote the fixture; never regenerate it. Timeline 1 has the key {@code a}, then {@code b} from a run with the clock 30 days ahead,
+     * then {@code c} and {@code d}. A restore on a fresh host began timeline 2, which adds {@code e}.
+     */
+    @Test
+    void restoresTimelinesWithClockBreaksAndSettings() throws Exception {
+        UploadingMembers stored = new UploadingMembers(temp);
+        stored.passphraseFile = Files.writeString(temp.resolve("passphrase"), "fixture of release 0.4\n");
+        Directories.unzip(getClass(), "timelines.zip", stored.directory);
+
+        assertThat(keys(stored, at("18:10:30"))).isEqualTo("abc");
+        assertThatThrownBy(() -> keys(stored, at("18:10:21"))).hasMessageContaining("the cluster's clock jumped");
+        assertThat(keys(stored, RecoveryPoint.LATEST)).isEqualTo("abcde");
+        Recovery.Result latest = Objects.requireNonNull(stored.result);
+        assertThat(latest.timeline()).isEqualTo(2);
+        assertThat(latest.settings().text(Key.BACKUP_CONTINUOUS_RETENTION)).isEqualTo("30d");
+    }
+
+    private static RecoveryPoint at(String time) {
+        return RecoveryPoint.atTime(Instant.parse("2026-12-30T" + time + "Z").toEpochMilli());
+    }
+
+    private static String keys(UploadingMembers stored, RecoveryPoint point) throws Exception {
+        return stored.restore(point).keys().stream()
+                .map(kv -> new String(kv.key().unsafeArray(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining());
     }
 }

@@ -11,6 +11,7 @@ import io.quorlite.agent.backup.targets.BackupTarget;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.Bytes;
@@ -23,6 +24,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,7 +215,7 @@ class UploadLoopTest {
     }
 
     @Test
-    void refusesTargetAfterDisksWereRolledBack() throws Exception {
+    void startsNewTimelineAfterDisksWereRolledBackEvenIfTheLogHasGrownPastTheOldHead() throws Exception {
         startAndUpload();
         uploads.stop("n1");
         store.close();
@@ -229,16 +232,22 @@ class UploadLoopTest {
 
         FileTrees.delete(temp.resolve("data"));
         copyTree(temp.resolve("image"), temp.resolve("data"));
+        long beforeRollback = uploads.now();
+        long between = uploads.advance(Duration.ofMinutes(1));
         store = openStore("data");
-        uploads.start("n1", store);
-        assertThat(uploads.awaitFailure(store)).contains("its disks were rolled back");
         for (int i = 0; i < 200; i++) {
             put(store, "fork-" + i, "1");
         }
-        uploads.stop("n1");
+        var unused = uploads.advance(Duration.ofMinutes(1));
         uploads.start("n1", store);
-        Thread.sleep(300); // three upload intervals
-        assertThat(uploads.target("n1").uploads()).isZero();
+        await("the new timeline", () -> uploads.status(store).timeline() == 2);
+        write("after");
+
+        assertLatestIsCurrent();
+        assertThat(uploads.restore(RecoveryPoint.atTime(beforeRollback))).isEqualTo(newest);
+        assertThatThrownBy(() -> uploads.restore(RecoveryPoint.atTime(between)))
+                .hasMessageContaining("timeline 1 ends at 2027-01-05 14:00:00 UTC");
+        uploads.timeline = 1;
         assertThat(uploads.restore(RecoveryPoint.LATEST)).isEqualTo(newest);
     }
 
@@ -247,7 +256,7 @@ class UploadLoopTest {
         Path right = Files.writeString(temp.resolve("right"), "correct horse battery staple\n");
         uploads.passphraseFile = right;
         startAndUpload();
-        await("the CA", () -> Files.exists(uploads.directory.resolve(TargetMarker.CA)));
+        await("the CA", () -> Files.exists(uploads.directory.resolve(BackupTimeline.CA)));
         uploads.stop("n1");
         try (BackupTarget target = uploads.open();
                 Stream<Path> files = Files.walk(uploads.directory)) {
@@ -309,7 +318,185 @@ class UploadLoopTest {
         }
     }
 
-    private static void copyTree(Path from, Path to) throws IOException {
+    @Test
+    void clockThatJumpsAheadDeletesNothingAndSpoilsOnlyItsOwnTimes() throws Exception {
+        uploads.retention = Duration.ofSeconds(8); // pruning runs every two seconds
+        startAndUpload();
+        ClientData first = ClientData.of(store);
+        long start = uploads.now();
+        List<ChainLink> bases = uploads.chains().bases();
+
+        long during = uploads.advance(Duration.ofSeconds(1));
+        uploads.stop("n1");
+        uploads.clockError("n1").set(Duration.ofDays(30).toMillis());
+        uploads.start("n1", store); // prunes at once
+        write("with the wrong clock");
+        uploads.stop("n1");
+        uploads.clockError("n1").set(0);
+        var unused = uploads.advance(Duration.ofSeconds(2));
+        uploads.start("n1", store);
+        write("corrected");
+        ClientData corrected = ClientData.of(store);
+        long afterwards = uploads.advance(Duration.ofMillis(200));
+        unused = uploads.advance(Duration.ofMillis(200));
+        write("later");
+
+        assertThat(uploads.chains().bases()).containsAll(bases);
+        assertThat(uploads.restore(RecoveryPoint.atTime(start))).isEqualTo(first);
+        assertThat(uploads.restore(RecoveryPoint.atTime(afterwards))).isEqualTo(corrected);
+        assertThatThrownBy(() -> uploads.restore(RecoveryPoint.atTime(during)))
+                .hasMessageContaining("the cluster's clock jumped");
+    }
+
+    @Test
+    void changesKeepTheirTimesAcrossOutageAndRestart() throws Exception {
+        startAndUpload();
+        uploads.target("n1").set(Fault.DOWN);
+        var unused = uploads.advance(Duration.ofHours(1));
+        put(store, "in the outage", "1");
+        uploads.awaitMarked("n1");
+        ClientData expected = ClientData.of(store);
+        long wanted = uploads.advance(Duration.ofHours(1));
+        unused = uploads.advance(Duration.ofHours(1));
+        put(store, "later in the outage", "1");
+        uploads.stop("n1");
+        store.close();
+        unused = uploads.advance(Duration.ofHours(3));
+        store = openStore("data");
+        uploads.start("n1", store);
+        uploads.awaitUploaded(store);
+
+        assertThat(uploads.restore(RecoveryPoint.atTime(wanted))).isEqualTo(expected);
+        assertThat(Objects.requireNonNull(uploads.result).uncertainty()).isEqualTo(Duration.ofMillis(100));
+    }
+
+    @Test
+    void refusesTimeAroundChangeThatTheLeaderCouldNotMark() throws Exception {
+        startAndUpload();
+        ClientData before = ClientData.of(store);
+        long start = uploads.now();
+        uploads.stop("n1");
+        put(store, "just before a crash", "1");
+        store.close();
+        long inside = uploads.advance(Duration.ofMinutes(10));
+        long end = uploads.advance(Duration.ofMinutes(10));
+        store = openStore("data");
+        uploads.start("n1", store);
+        uploads.awaitUploaded(store);
+
+        assertThatThrownBy(() -> uploads.restore(RecoveryPoint.atTime(inside)))
+                .hasMessageContaining("was committed between 2027-01-05 14:00:00 UTC and 2027-01-05 14:20:00 UTC");
+        assertThat(uploads.restore(RecoveryPoint.atTime(start))).isEqualTo(before);
+        assertThat(uploads.restore(RecoveryPoint.atTime(end))).isEqualTo(ClientData.of(store));
+    }
+
+    @Test
+    void mergesOldSegmentsAndListsOnlyFromTheChosenBaseBackup() throws Exception {
+        startAndUpload();
+        TreeMap<Long, ClientData> states = new TreeMap<>();
+        for (int day = 0; day < 4; day++) {
+            for (int i = 0; i < 7; i++) {
+                long millis = uploads.advance(Duration.ofHours(i == 6 ? 24 : 1));
+                write("key-" + day + "-" + i);
+                states.put(millis, ClientData.of(store));
+            }
+            int days = day + 1;
+            await("a base backup", () -> uploads.chains().bases().size() > days);
+        }
+        await("the merge", () -> uploads.chains().segments().size() < 14);
+
+        for (long millis : List.copyOf(states.keySet()).subList(1, 4)) {
+            assertThat(uploads.restore(RecoveryPoint.atTime(millis + 1))).isEqualTo(states.get(millis));
+        }
+        uploads.stop("n1");
+        for (long index = 1; index < 3; index++) { // stands for a long history before the newest base backups
+            for (int i = 0; i < 500; i++) {
+                Files.createFile(uploads.directory.resolve(new ChainLink(index, index, i, 1).name()));
+            }
+        }
+        try (FaultyTarget counting = new FaultyTarget(uploads.open())) {
+            var unused = uploads.recovery(counting).rebuild(RecoveryPoint.LATEST, temp.resolve("latest.db"));
+            assertThat(counting.listed()).isLessThan(100);
+        }
+    }
+
+    @Test
+    void writesDeletedMarkerAndCaAgainAndKeepsTheChain() throws Exception {
+        uploads.passphraseFile = Files.writeString(temp.resolve("passphrase"), "correct horse battery staple\n");
+        uploads.retention = Duration.ofSeconds(2);
+        startAndUpload();
+        await("the CA", () -> Files.exists(uploads.directory.resolve(BackupTimeline.CA)));
+
+        Files.delete(uploads.directory.resolve(TargetMarker.NAME));
+        Files.delete(uploads.directory.resolve(BackupTimeline.CA));
+        write("second");
+        await("the CA", () -> Files.exists(uploads.directory.resolve(BackupTimeline.CA)));
+        assertThat(uploads.directory.resolve(TargetMarker.NAME)).exists();
+        assertThat(uploads.chains().bases()).hasSize(1);
+        assertLatestIsCurrent();
+
+        uploads.ca = new byte[] {1, 2, 3};
+        await("the rotated CA", () -> {
+            try (BackupTarget target = uploads.open()) {
+                return !new BackupTimeline(target, 1)
+                        .names(BackupTimeline.LATER_CAS, 0)
+                        .isEmpty();
+            }
+        });
+        try (BackupTarget target = uploads.open()) {
+            assertThat(uploads.recovery(target).clusterCa()).containsExactly(1, 2, 3);
+        }
+    }
+
+    @Test
+    void reportsChangedPassphraseFileAndKeepsUploadingWithTheOldPassphrase() throws Exception {
+        Path file = Files.writeString(temp.resolve("passphrase"), "correct horse battery staple\n");
+        uploads.passphraseFile = file;
+        startAndUpload();
+
+        Files.writeString(file, "a brand new passphrase\n");
+        await(
+                "the warning",
+                () -> String.valueOf(uploads.status(store).nodeProblems()).contains("Keep the old passphrase"));
+        write("second");
+        assertThatThrownBy(() -> uploads.drill("n1").run()).isInstanceOf(WrongPassphraseException.class);
+
+        Files.writeString(file, "correct horse battery staple\n");
+        await("no warning", () -> List.of().equals(uploads.status(store).nodeProblems()));
+        assertLatestIsCurrent();
+    }
+
+    @Test
+    void scheduledDrillProvesTheBackupAndReportsCorruptSegment() throws Exception {
+        uploads.drill = Duration.ofHours(1);
+        startAndUpload();
+        get(store.compact(store.revision(), true));
+        write("second");
+        await("the first drill", () -> drill().proven() != null);
+        await("a drill of the newest revision", () -> {
+            var unused = uploads.advance(Duration.ofMinutes(61));
+            return drill().revision() == store.revision();
+        });
+        assertThat(drill().failure()).isNull();
+
+        uploads.stop("n1");
+        uploads.drill = null;
+        uploads.start("n1", store);
+        write("third");
+        for (ChainLink link : List.of(newestBase(), uploads.chains().bases().get(0))) {
+            Files.write(uploads.directory.resolve(link.name()), new byte[100]);
+        }
+        assertThatThrownBy(() -> uploads.drill("n1").run()).hasMessageContaining("is corrupt");
+        assertThat(drill().failure()).contains("is corrupt");
+        assertThat(uploads.staging("n1").resolve("restore-drill")).doesNotExist();
+    }
+
+    private ContinuousStatus.Drill drill() {
+        return Objects.requireNonNullElse(
+                uploads.status(store).drill(), new ContinuousStatus.Drill(0, null, 0, "", null));
+    }
+
+    static void copyTree(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file)));

@@ -12,7 +12,7 @@ class UploadTimingTest {
     private final UploadTiming timing = new UploadTiming(Duration.ofSeconds(5), Duration.ofDays(7));
 
     private boolean isDue(long baseBytes, long segments, long bytes, Duration age) {
-        return timing.isBaseDue(new Base(1, 0, baseBytes, segments, bytes), age.toMillis());
+        return timing.isBaseDue(new Base(1, 0, 0, baseBytes, segments, bytes), age.toMillis());
     }
 
     @Test

@@ -11,7 +11,10 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.FileTrees;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The upload loops of some members, which share a directory as their target, and a clock that only the test moves. */
@@ -38,6 +42,16 @@ final class UploadingMembers implements AutoCloseable {
 
     @Nullable Path passphraseFile;
 
+    @Nullable Duration drill;
+
+    String continues = "";
+    Recovery.@Nullable Result result; // of the latest restore
+    int timeline;
+    boolean pastMismatch;
+    volatile byte[] ca = CA;
+
+    private final Map<String, AtomicLong> clockErrors = new TreeMap<>();
+    private final Map<String, BackupContext> contexts = new TreeMap<>();
     private final Path temp;
     private final S3Settings s3;
     private final AtomicLong millis =
@@ -52,20 +66,64 @@ final class UploadingMembers implements AutoCloseable {
     }
 
     void start(String node, Datastore store) throws IOException {
+        start(node, store, FaultyTarget.Fault.NONE);
+    }
+
+    void start(String node, Datastore store, FaultyTarget.Fault fault) throws IOException {
         FaultyTarget target = new FaultyTarget(open());
+        target.set(fault);
         ContinuousSettings settings = new ContinuousSettings(
-                directory.toString(), s3, INTERVAL, retention, passphraseFile, passphraseFile != null);
-        UploadLoop loop = new UploadLoop(
-                store,
-                node,
-                settings,
-                target,
-                () -> CA,
-                Files.createDirectories(staging(node)),
-                () -> Instant.ofEpochMilli(millis.get()));
+                directory.toString(),
+                s3,
+                INTERVAL,
+                retention,
+                passphraseFile,
+                passphraseFile != null,
+                drill,
+                continues);
+        AtomicLong error = clockError(node);
+        BackupClock clock = new BackupClock() {
+            @Override
+            public long millis() {
+                return millis.get() + error.get();
+            }
+
+            @Override
+            public long steadyMillis() {
+                return millis.get();
+            }
+        };
+        BackupContext context =
+                BackupContext.open(store, node, settings, target, Files.createDirectories(staging(node)), clock);
+        UploadLoop loop = new UploadLoop(context, () -> ca);
+        contexts.put(node, context);
         targets.put(node, target);
         loops.put(node, loop);
         loop.start();
+    }
+
+    /** Returns the milliseconds by which a node's wall clock is ahead, for the test to set. */
+    AtomicLong clockError(String node) {
+        return clockErrors.computeIfAbsent(node, name -> new AtomicLong());
+    }
+
+    RestoreDrill drill(String node) {
+        return Objects.requireNonNull(loops.get(node)).drill();
+    }
+
+    /** Waits until the log has the times of all changes by the clock of {@code leader}, so that moving the clock cannot affect them. */
+    void awaitMarked(String leader) throws Exception {
+        BackupContext context = Objects.requireNonNull(contexts.get(leader));
+        // the member has stored and noted an entry once it has applied the next one
+        get(context.store().system().commit(SystemTxn.put("barrier", Bytes.utf8(""))));
+        await("the time mark", () -> {
+            UploadState state = UploadState.of(context.store().system().get(UploadState.RECORD));
+            return state != null && context.feed().clock().nextMark(state.history(), 0) == null;
+        });
+    }
+
+    long now() {
+        return millis.get();
     }
 
     Path staging(String node) {
@@ -102,7 +160,7 @@ final class UploadingMembers implements AutoCloseable {
     ContinuousStatus status(Datastore store) {
         return Objects.requireNonNullElse(
                 ContinuousStatus.of(store.system(), Instant.ofEpochMilli(millis.get())),
-                new ContinuousStatus("", "", null, null, 0, 0, null));
+                new ContinuousStatus("", "", null, null, 0, 0, null, 0, null, null, null));
     }
 
     /** Waits until everything that {@code store} has applied can be restored. The newest write must be a write of a key. */
@@ -121,13 +179,17 @@ final class UploadingMembers implements AutoCloseable {
 
     Chains chains() throws IOException {
         try (BackupTarget target = open()) {
-            return Chains.in(target);
+            BackupTimeline first = new BackupTimeline(target, 1);
+            return new Chains(Stream.concat(first.bases().stream(), first.segments(0, Long.MAX_VALUE).stream())
+                    .toList());
         }
     }
 
     Recovery recovery(BackupTarget target) throws IOException {
         return new Recovery(
-                target, passphraseFile == null ? null : Passphrase.in(passphraseFile), new Recovery.Listener() {
+                target,
+                passphraseFile == null ? null : Passphrase.in(passphraseFile),
+                new Recovery.Listener() {
                     @Override
                     public void step(String text, long done, long total) {}
 
@@ -135,7 +197,9 @@ final class UploadingMembers implements AutoCloseable {
                     public void warning(String text) {
                         warnings.add(text);
                     }
-                });
+                },
+                new Recovery.Options(
+                        timeline, pastMismatch, Throttle.none(), () -> Instant.ofEpochMilli(millis.get())));
     }
 
     /** Restores a new cluster to {@code point}, and returns its data. */
@@ -143,7 +207,7 @@ final class UploadingMembers implements AutoCloseable {
         Path work = Files.createTempDirectory(temp, "restore");
         try (BackupTarget target = open()) {
             Path file = work.resolve("backup.db");
-            var unusedResult = recovery(target).rebuild(point, file);
+            result = recovery(target).rebuild(point, file);
             DatastoreConfig config = DatastoreConfig.inDirectory(work.resolve("data"));
             var unusedBackup = Datastore.restore(file, config);
             try (Datastore restored = Datastore.open(config)) {

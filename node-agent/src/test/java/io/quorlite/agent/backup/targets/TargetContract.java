@@ -123,4 +123,22 @@ abstract class TargetContract {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("closed");
     }
+
+    @Test
+    void listsPagesAfterANameAndListsFolders() throws Exception {
+        try (BackupTarget target = open()) {
+            for (String name : List.of("s/1-a", "s/2-a", "s/2-b", "s/3-a", "s/4-a", "t/2/x", "t/10/y/z")) {
+                assertThat(target.putIfAbsent(name, new byte[] {1})).isTrue();
+            }
+
+            assertThat(target.list("s/", "s/1~", 3))
+                    .extracting(BackupTarget.StoredObject::name)
+                    .containsExactly("s/2-a", "s/2-b", "s/3-a");
+            assertThat(target.list("s/", "s/3-a", 3))
+                    .extracting(BackupTarget.StoredObject::name)
+                    .containsExactly("s/4-a");
+            assertThat(target.folders("t/")).containsExactly("t/10/", "t/2/");
+            assertThat(target.folders("missing/")).isEmpty();
+        }
+    }
 }

@@ -84,7 +84,8 @@ class S3PermissionsTest {
             assertThat(bucket.readStart(prefix + "/a/b", 7)).asString().isEqualTo("content");
             assertThat(bucket.list(prefix + "/a/")).hasSize(1);
             assertThat(bucket.find(prefix + "/missing")).isEmpty();
-            bucket.delete(List.of(prefix + "/a/b"));
+            bucket.put(prefix + "/a/c", file);
+            bucket.delete(List.of(prefix + "/a/b", prefix + "/a/c")); // the server rejects this as one request
             assertThat(bucket.list(prefix + "/a/")).isEmpty();
 
             assertForbidden(() -> bucket.find(prefix));

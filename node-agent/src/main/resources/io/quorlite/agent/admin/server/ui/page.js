@@ -119,6 +119,9 @@ function continuousBackup(shipped) {
     shipped.earliest && shipped.latest
       ? ["Latest restorable time", utc(shipped.latest), colour, "revision " + count(shipped.revision)]
       : ["Latest restorable time", "none yet"],
+    ...(shipped.drill
+      ? [["Last proven by a drill", shipped.drill.proven ? utc(shipped.drill.proven) : "never", shipped.drill.failure ? "bad" : ""]]
+      : []),
   ];
 }
 

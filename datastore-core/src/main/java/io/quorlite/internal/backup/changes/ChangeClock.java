@@ -1,0 +1,133 @@
+package io.quorlite.internal.backup.changes;
+
+import io.quorlite.internal.backup.changes.EntryTimes.Time;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.raft.CommittedLog;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A member's knowledge of when the log's entries were committed: its own observations, and the leader's {@link TimeMark}s. Thread-safe. */
+public final class ChangeClock {
+    final AppliedMarks marks;
+
+    private final StoreState state;
+    private final LongSupplier millis;
+    private final LongSupplier steadyMillis;
+    private final ChangeCursor unmarked;
+    private final long process = ThreadLocalRandom.current().nextLong();
+
+    private volatile long liveIndex =
+            Long.MAX_VALUE; // this member applied the entries up to here late, or at an unknown time
+    private volatile @Nullable Long leaderOffset; // the leader's wall clock minus this member's steady clock
+    private long comparedIndex; // guarded by this
+
+    ChangeClock(CommittedLog log, StoreState state, LongSupplier millis, LongSupplier steadyMillis) {
+        this.state = state;
+        this.millis = millis;
+        this.steadyMillis = steadyMillis;
+        this.marks = new AppliedMarks(mark(false));
+        this.unmarked = new ChangeCursor(log, marks);
+    }
+
+    /** Notes the time of the member's current state. Runs on the apply thread after each batch. */
+    void applied() {
+        marks.add(mark(true));
+    }
+
+    /** Returns the newest applied entry, even if it came with a snapshot or its batch has not been noted yet. */
+    AppliedMark newest() {
+        if (state.position().appliedIndex() > marks.newest().index()) {
+            applied();
+        }
+        return marks.newest();
+    }
+
+    private AppliedMark mark(boolean justApplied) {
+        StorePosition position = state.position();
+        long now = millis.getAsLong();
+        return new AppliedMark(
+                position.appliedIndex(),
+                position.appliedTerm(),
+                position.revision(),
+                position.stateHash(),
+                now,
+                justApplied ? now : 0,
+                now - steadyMillis.getAsLong());
+    }
+
+    /** Notes that this member has caught up with the leader, and applies later entries as they commit. */
+    public void caughtUp() {
+        liveIndex = newest().index();
+    }
+
+    /** Returns the newest time mark that this member has applied, or null. */
+    @Nullable TimeMark recorded() {
+        SystemRecord stored = state.records().get(TimeMark.RECORD);
+        return stored == null ? null : TimeMark.decode(stored.value());
+    }
+
+    /**
+     * Returns the time mark that this member should commit as the leader of {@code term}. Returns null if the log has the times of all changes, by
+     * this member's clock.
+     */
+    public @Nullable SystemTxn nextMark(String history, long term) {
+        SystemRecord stored = state.records().get(TimeMark.RECORD);
+        TimeMark previous = stored == null ? null : TimeMark.decode(stored.value());
+        AppliedMark newest = newest();
+        OptionalLong change = previous == null
+                ? OptionalLong.of(1)
+                : unmarked.firstAfter(previous.last().index());
+        if (previous != null
+                && change.isEmpty()
+                && previous.history().equals(history)
+                && previous.process() == process
+                && Math.abs(previous.clockOffset() - (millis.getAsLong() - steadyMillis.getAsLong()))
+                        <= TimeMark.SKEW_MILLIS) {
+            return null;
+        }
+        // an applied change that the log has not stored yet is invisible to the cursor, so the mark must not skip it
+        long firstIndex = change.orElse(previous == null ? 1 : Math.min(unmarked.readIndex() + 1, newest.index()));
+        TimeMark next = TimeMark.after(previous, history, process, term, firstIndex, marks.from(firstIndex));
+        // the condition rejects a deposed leader's mark that arrives after its successor's
+        return new SystemTxn(
+                List.of(new SystemTxn.Condition(TimeMark.RECORD, stored == null ? 0 : stored.version())),
+                List.of(new SystemTxn.Change(TimeMark.RECORD, next.encode())));
+    }
+
+    /** Compares the newest time mark with this member's own time of the same entry, and then forgets the own times up to {@code index}. */
+    synchronized void forgetUpTo(long index) {
+        TimeMark recorded = recorded();
+        long markedIndex = recorded == null ? 0 : recorded.last().index();
+        if (recorded != null && markedIndex > Math.max(comparedIndex, liveIndex) && markedIndex <= newest().index()) {
+            AppliedMark own = marks.covering(markedIndex);
+            leaderOffset = recorded.last().millis() - (own.millis() - own.clockOffset());
+        }
+        comparedIndex = Math.max(comparedIndex, Math.max(markedIndex, index));
+        marks.forgetUpTo(index);
+    }
+
+    /** Returns how far the leader's clock was ahead of this member's at the latest time mark, in milliseconds; 0 if unknown. */
+    public long leaderAheadMillis() {
+        Long offset = leaderOffset;
+        return offset == null ? 0 : offset - (millis.getAsLong() - steadyMillis.getAsLong());
+    }
+
+    /** Returns this member's own time of an entry that no time mark covers, corrected to the leader's clock. */
+    Time own(long index, AppliedMark mark) {
+        Long offset = leaderOffset;
+        long skew = offset == null || Math.abs(offset - mark.clockOffset()) <= TimeMark.SKEW_MILLIS
+                ? 0
+                : offset - mark.clockOffset();
+        if (index <= liveIndex || mark.earliestMillis() == 0) {
+            return new Time(mark.millis() + skew, 0);
+        }
+        boolean narrow = mark.millis() - mark.earliestMillis() <= AppliedMarks.SLOT_MILLIS;
+        return new Time(mark.millis() + skew, narrow ? ChangeFormat.BY_UPLOADER : mark.earliestMillis() + skew);
+    }
+}

@@ -1,0 +1,43 @@
+package io.quorlite.internal.backup.changes;
+
+import io.quorlite.internal.raft.CommittedLog;
+import io.quorlite.replication.CommittedEntry;
+import java.util.OptionalLong;
+
+/** Finds the first client's change after a log index, and remembers how far it has read. Thread-safe. */
+final class ChangeCursor {
+    private final CommittedLog log;
+    private final AppliedMarks marks;
+    private long unchangedFrom; // the entries after unchangedFrom and up to unchangedTo hold no client's change
+    private long unchangedTo;
+
+    ChangeCursor(CommittedLog log, AppliedMarks marks) {
+        this.log = log;
+        this.marks = marks;
+    }
+
+    /** Returns the index of the first applied change after {@code index}. An entry that the log no longer has counts as a change. */
+    synchronized OptionalLong firstAfter(long index) {
+        if (index < unchangedFrom || index > unchangedTo) {
+            unchangedFrom = index;
+            unchangedTo = index;
+        }
+        if (unchangedTo < marks.newest().index() && log.isCompacted(unchangedTo + 1)) {
+            return OptionalLong.of(unchangedTo + 1);
+        }
+        AppliedMark last = marks.newestAfter(unchangedTo, mark -> log.hasStored(mark.index(), mark.term()));
+        while (last != null && unchangedTo < last.index()) {
+            CommittedEntry entry = log.read(unchangedTo + 1);
+            if (entry == null || ClientChanges.areIn(entry)) {
+                return OptionalLong.of(unchangedTo + 1);
+            }
+            unchangedTo++;
+        }
+        return OptionalLong.empty();
+    }
+
+    /** Returns the last entry that the latest search has found to hold no change, or the start of that search. */
+    synchronized long readIndex() {
+        return unchangedTo;
+    }
+}

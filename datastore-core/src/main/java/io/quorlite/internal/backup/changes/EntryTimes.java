@@ -1,0 +1,55 @@
+package io.quorlite.internal.backup.changes;
+
+import io.quorlite.internal.backup.changes.TimeMark.Slot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The times of a range of log entries, collected from the {@link TimeMark}s in and after that range. Does no I/O. Not thread-safe. */
+final class EntryTimes {
+    /**
+     * The time of an entry.
+     *
+     * @param millis a time at which the entry was committed or had been committed
+     * @param earliestMillis see {@link ChangeFormat.TimedEntry#earliestMillis}
+     */
+    record Time(long millis, long earliestMillis) {}
+
+    private record Known(Slot slot, long term) {}
+
+    private final TreeMap<Long, Known> slots = new TreeMap<>(); // by log index
+    private final List<ClockBreak> breaks = new ArrayList<>();
+
+    /** Adds the next mark in log order. Ignores a mark that lost against another one with the same predecessor. */
+    void add(TimeMark mark) {
+        if (mark.previousIndex() < coveredIndex()) {
+            return;
+        }
+        mark.slots().forEach(slot -> slots.put(slot.index(), new Known(slot, mark.term())));
+        breaks.addAll(mark.breaks());
+    }
+
+    /** Returns the last entry that has a time, or 0. */
+    long coveredIndex() {
+        return slots.isEmpty() ? 0 : slots.lastKey();
+    }
+
+    /** Returns the time of an entry that the leader of {@code term} created, or null if no mark covers the entry. */
+    @Nullable Time of(long index, long term) {
+        var found = slots.ceilingEntry(index);
+        if (found == null) {
+            return null;
+        }
+        Slot slot = found.getValue().slot;
+        if (term != found.getValue().term) {
+            return new Time(slot.millis(), 0);
+        }
+        boolean exact = slot.millis() - slot.earliestMillis() <= AppliedMarks.SLOT_MILLIS;
+        return new Time(slot.millis(), exact ? ChangeFormat.EXACT : slot.earliestMillis());
+    }
+
+    List<ClockBreak> breaks() {
+        return breaks;
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorlite.agent.admin.routes;
+
+import io.quorlite.agent.admin.server.AdminCaller.Access;
+import io.quorlite.agent.admin.server.Routes;
+import io.quorlite.agent.backup.continuous.ContinuousBackup;
+import io.quorlite.agent.backup.continuous.SharedSettings;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The admin API routes of the continuous backup. */
+public final class ContinuousBackupRoutes {
+    public static final String SETTINGS = "/v1/backups/continuous/settings";
+    public static final String DRILL = "/v1/backups/continuous/drill";
+
+    private ContinuousBackupRoutes() {}
+
+    /** A request to make the responding node's values of these configuration keys the cluster's. */
+    public record ShareRequest(@Nullable List<String> keys) {}
+
+    public static void add(Routes routes, ContinuousBackup backup) {
+        routes.add(
+                        "POST",
+                        SETTINGS,
+                        Access.OPERATE,
+                        request -> Map.of(
+                                "settings",
+                                backup.share(keys(request.body(ShareRequest.class)))
+                                        .values()))
+                .add("POST", DRILL, Access.OPERATE, request -> backup.drill());
+    }
+
+    private static Set<Key> keys(ShareRequest request) {
+        Set<Key> keys = new HashSet<>();
+        for (String path : Objects.requireNonNullElse(request.keys(), List.<String>of())) {
+            keys.add(Key.ofPath(String.valueOf(path))
+                    .filter(SharedSettings.KEYS::contains)
+                    .orElseThrow(() -> new AgentException(
+                            ExitCode.USAGE, "'" + path + "' is not a setting of the continuous backup")));
+        }
+        return keys;
+    }
+}
