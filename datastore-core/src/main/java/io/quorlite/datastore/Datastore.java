@@ -167,7 +167,6 @@ public final class Datastore implements AutoCloseable {
     /**
      * Opens the feed of changes for the node agent's continuous backup. This method is not API, because it returns an internal type.
      *
-     * @param millis the wall clock
      * @hidden
      */
     public ChangeFeed openChangeFeed(LongSupplier millis) {

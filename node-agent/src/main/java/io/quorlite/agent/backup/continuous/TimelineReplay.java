@@ -194,9 +194,9 @@ final class TimelineReplay {
                 stopped.clear();
                 omitted = null;
             }
-            if (problem != null) {
-                unusable.add(last); // another segment may have the same entries
-            } else if (stoppedAtPoint) {
+            if (!stoppedAtPoint) {
+                unusable.add(last); // it is corrupt or used up; another segment may have the same entries
+            } else {
                 Omitted next = replay.omitted();
                 if (next == null) {
                     return true;

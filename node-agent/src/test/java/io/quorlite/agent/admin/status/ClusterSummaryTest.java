@@ -1,7 +1,5 @@
 package io.quorlite.agent.admin.status;
 
-import io.quorlite.internal.raft.log.Disk;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.admin.api.ClusterStatus;

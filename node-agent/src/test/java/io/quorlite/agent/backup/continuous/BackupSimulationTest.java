@@ -217,7 +217,7 @@ class BackupSimulationTest {
         }
     }
 
-    /** Copies all disks, goes on to another base backup, puts the copies back, and writes past the old head while the target is down. */
+    /** Copies all disks, runs until another base backup, puts the copies back, and writes past the old head while the target is down. */
     private void rollBack() throws Exception {
         List<KeyValue> image = history.lastEntry().getValue();
         stopAll();

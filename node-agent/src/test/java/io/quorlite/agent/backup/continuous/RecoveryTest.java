@@ -257,6 +257,17 @@ class RecoveryTest {
     }
 
     @Test
+    void reportsSegmentThatEndsBeforeItsNameSays() throws Exception {
+        List<ChainLink> segments = uploads.chains().segments();
+        ChainLink last = segments.get(segments.size() - 1);
+        ChainLink longer = new ChainLink(last.firstIndex(), last.lastIndex() + 5, last.millis(), last.revision());
+        Files.move(uploads.directory.resolve(last.name()), uploads.directory.resolve(longer.name()));
+
+        assertThat(failureAt(RecoveryPoint.LATEST))
+                .hasMessageContaining("is missing. The last point that can be reached is revision 4");
+    }
+
+    @Test
     void needsNeitherMarkerNorHead() throws Exception {
         Files.delete(uploads.directory.resolve(TargetMarker.NAME));
         Files.writeString(uploads.directory.resolve("head"), "garbage");
