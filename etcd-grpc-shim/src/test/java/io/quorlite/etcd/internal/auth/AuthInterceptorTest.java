@@ -192,10 +192,14 @@ class AuthInterceptorTest {
                         StatusRuntimeException.class,
                         refused -> assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED))
                 .hasMessageContaining("etcdserver: invalid auth token");
-        third.complete(Optional.of(new Caller.User("root", Long.MAX_VALUE)));
         assertThat(put(client)).isNotDone();
         tokens.next().complete(Optional.empty()); // this call follows the cancellation on the same connection
-        assertThat(store.revision()).isEqualTo(before + 1);
+        third.complete(Optional.of(new Caller.User("root", Long.MAX_VALUE)));
+        // a put that the cancelled call had started would be applied before this one
+        Future<PutResponse> later = put(client);
+        tokens.next().complete(Optional.of(new Caller.User("root", Long.MAX_VALUE)));
+        assertThat(later.get(30, TimeUnit.SECONDS).getHeader().getRevision()).isEqualTo(before + 2);
+        assertThat(store.revision()).isEqualTo(before + 2);
     }
 
     private static Future<PutResponse> put(Channel client) {
