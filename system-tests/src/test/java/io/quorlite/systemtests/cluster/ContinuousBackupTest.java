@@ -247,7 +247,7 @@ class ContinuousBackupTest {
         long revision = acknowledged.values().stream().max(Long::compare).orElseThrow();
         Waiting.until("the upload of revision " + revision, LIMIT, () -> {
             JsonObject backup = node.status().getAsJsonObject("continuousBackup");
-            return backup != null && backup.get("revision").getAsLong() >= revision && !backup.has("failure");
+            return backup != null && backup.get("revision").getAsLong() == revision && !backup.has("failure");
         });
     }
 
