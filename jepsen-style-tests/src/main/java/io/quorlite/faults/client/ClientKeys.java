@@ -24,6 +24,12 @@ public record ClientKeys(Path pki) {
                 .build();
     }
 
+    /** Returns a number that changes if the certificate or its key is replaced. */
+    long version() {
+        return pki.resolve("client.crt").toFile().lastModified()
+                + pki.resolve("client.key").toFile().lastModified();
+    }
+
     /** Returns the credentials' paths as JDBC URL options. */
     String options() {
         return "cacert=" + pki.resolve("ca.crt") + "&cert=" + pki.resolve("client.crt") + "&key="

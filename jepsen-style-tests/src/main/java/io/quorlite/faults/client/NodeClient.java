@@ -38,6 +38,7 @@ public final class NodeClient implements AutoCloseable {
     private final int port;
     private final @Nullable ClientKeys keys;
     private @Nullable ManagedChannel channel; // guarded by this
+    private long keysVersion; // of the channel; guarded by this
 
     /** Creates a plaintext client. */
     public NodeClient(String node, String host, int port) {
@@ -54,15 +55,6 @@ public final class NodeClient implements AutoCloseable {
         this.host = host;
         this.port = port;
         this.keys = keys;
-    }
-
-    /**
-     * Closes the connection, so that the next call reloads the TLS certificates. Call it after the node has rejoined
-     * the cluster, which gives it new certificates.
-     */
-    public synchronized void reconnect() {
-        close();
-        channel = null;
     }
 
     public String node() {
@@ -172,8 +164,17 @@ public final class NodeClient implements AutoCloseable {
         return MaintenanceGrpc.newBlockingStub(readyChannel()).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns the channel, and skips any reconnect backoff so that a restarted node is reached immediately. */
+    /**
+     * Returns the channel, and skips any reconnect backoff so that a restarted node is reached immediately. Opens a new
+     * channel if the credentials have changed, because a node that has rejoined rejects its former client certificate.
+     */
     private synchronized ManagedChannel readyChannel() {
+        long version = keys == null ? 0 : keys.version();
+        if (version != keysVersion) {
+            close();
+            channel = null;
+            keysVersion = version;
+        }
         ManagedChannel open = channel == null ? open() : channel;
         channel = open;
         if (open.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {

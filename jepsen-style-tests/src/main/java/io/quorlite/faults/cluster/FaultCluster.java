@@ -268,7 +268,6 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     public void start(int node) throws IOException, InterruptedException {
         if (joining != null && !joining.isMember(node)) {
             joining.rejoin(node);
-            clients.get(node).reconnect();
         } else if (!nodes.get(node).isAlive()) {
             nodes.get(node).start();
         }
@@ -281,7 +280,6 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         } catch (AssertionError e) {
             return false;
         }
-        clients.get(node).reconnect();
         return true;
     }
 

@@ -90,6 +90,7 @@ public final class Nemesis {
             TimeUnit.MILLISECONDS.sleep(50);
         }
         synchronized (actionLock) {
+            availability.healing();
             fault.end();
             availability.healed(kind.argument());
             history.faultEnded(kind.argument(), target);

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,6 +46,10 @@ public final class Availability {
     private final Set<Integer> unsound = new HashSet<>();
     private final List<NavigableSet<Long>> writes = new ArrayList<>();
     private final List<Claim> claims = new ArrayList<>();
+
+    /** The times at which the harness began (true) or finished (false) injecting or healing a fault. */
+    private final NavigableMap<Long, Boolean> acting = new TreeMap<>(Map.of(0L, false));
+
     private final Findings pauses = new Findings("availability");
     private final Findings statuses = new Findings("status");
     private final Set<Integer> catchingUp = new HashSet<>();
@@ -71,6 +76,7 @@ public final class Availability {
     public synchronized void changing() {
         changed();
         injecting = true;
+        acting.put(now(), true);
         catchingUp.clear();
     }
 
@@ -78,6 +84,7 @@ public final class Availability {
     public synchronized void impairs(String fault, @Nullable List<Integer> impaired) {
         changed();
         injecting = false;
+        acting.put(now(), false);
         List<Integer> hit = impaired == null ? IntStream.range(0, nodes).boxed().toList() : impaired;
         faults.put(fault, hit);
         unsound.addAll(hit);
@@ -94,8 +101,14 @@ public final class Availability {
         }
     }
 
+    /** Records that a fault is being healed until {@link #healed} is called. Healing may restart nodes. */
+    public synchronized void healing() {
+        acting.put(now(), true);
+    }
+
     public synchronized void healed(String fault) {
         changed();
+        acting.put(now(), false);
         if (!catchingUp.isEmpty() && now() > catchUpNanos) {
             pauses.add(at(now()) + names(catchingUp) + " had still not caught up; active faults: " + faults.keySet());
         }
@@ -161,13 +174,19 @@ public final class Availability {
     public synchronized List<Verdict> verdicts() {
         changed();
         for (Claim claim : claims) {
-            if (claim.nanos() + PROMISED_WRITE.toNanos() <= changeNanos) {
+            if (claim.nanos() + PROMISED_WRITE.toNanos() <= changeNanos && !isDisturbed(claim)) {
                 check(claim);
             }
         }
         return List.of(
                 pauses.verdict("the longest pause of a healthy quorum's member was " + seconds(longestNanos)),
                 statuses.verdict(claims.size() + " responses"));
+    }
+
+    /** Returns whether the harness may have stopped a node before that node could serve the write that the claim promises. */
+    private boolean isDisturbed(Claim claim) {
+        return acting.subMap(acting.floorKey(claim.nanos()), claim.nanos() + PROMISED_WRITE.toNanos())
+                .containsValue(true);
     }
 
     private void check(Claim claim) {

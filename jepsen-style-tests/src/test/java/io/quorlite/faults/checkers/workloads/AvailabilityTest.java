@@ -100,4 +100,20 @@ class AvailabilityTest {
 
         assertThat(findings()).singleElement().asString().contains("without any fault");
     }
+
+    @Test
+    void acceptsHealthyNodeThatTheHarnessStopsBeforeItsFirstWrite() {
+        availability.impairs("members", null);
+        serve(20, 1, 2);
+        availability.healing(); // 'join' starts a node, which the harness then restarts as its own child
+        serve(5, 1, 2);
+        availability.reported(2, Set.of(0, 1, 2), true);
+        serve(10, 1, 2);
+        availability.healed("members");
+        serve(5, 1, 2);
+        availability.reported(2, Set.of(0, 1, 2), true);
+        serve(5, 1, 2);
+
+        assertThat(findings()).singleElement().asString().startsWith("at 40.0 s of load, only [n2, n3] served");
+    }
 }
