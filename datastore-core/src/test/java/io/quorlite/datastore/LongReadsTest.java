@@ -8,6 +8,7 @@ import io.quorlite.internal.kvstore.SqliteStore;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.RaftLog;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -96,8 +97,8 @@ class LongReadsTest {
         }
 
         @Override
-        public void install(Path copy, Path file) throws IOException {
-            SqliteStore.FACTORY.install(copy, file);
+        public void install(Path copy, Path file, Throttle throttle) throws IOException {
+            SqliteStore.FACTORY.install(copy, file, throttle);
         }
     }
 

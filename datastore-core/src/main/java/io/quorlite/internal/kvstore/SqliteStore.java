@@ -78,8 +78,8 @@ public final class SqliteStore implements Store {
         }
 
         @Override
-        public void install(Path copy, Path file) throws IOException {
-            SqliteStore.install(copy, file);
+        public void install(Path copy, Path file, Throttle throttle) throws IOException {
+            SqliteStore.install(copy, file, throttle);
         }
 
         @Override
@@ -590,8 +590,8 @@ public final class SqliteStore implements Store {
      * Verifies {@code copy} and durably replaces {@code file} with it. A crash leaves either the old database or the
      * new one. Both paths must be on the same file system, and the store on {@code file} must be closed or abandoned.
      */
-    public static CopiedDatabase install(Path copy, Path file) throws IOException {
-        CopiedDatabase verified = CopyVerifier.verify(copy);
+    public static CopiedDatabase install(Path copy, Path file, Throttle throttle) throws IOException {
+        CopiedDatabase verified = CopyVerifier.verify(copy, throttle);
         DatabaseFiles.replace(copy.toAbsolutePath(), file.toAbsolutePath());
         return verified;
     }

@@ -52,7 +52,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
          * Verifies {@code copy} and durably replaces {@code file} with it. A crash leaves either the old file or the
          * new one.
          */
-        void install(Path copy, Path file) throws IOException;
+        void install(Path copy, Path file, Throttle throttle) throws IOException;
 
         /**
          * Reads the applied index and revisions of the store in {@code file} without modifying the file. Works even if

@@ -1,6 +1,7 @@
 package io.quorlite.internal.simulation;
 
 import io.quorlite.internal.kvstore.Store;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,7 +28,7 @@ public final class MapStores implements Store.Factory {
     }
 
     @Override
-    public void install(Path copy, Path file) throws IOException {
+    public void install(Path copy, Path file, Throttle throttle) throws IOException {
         StoreJournal received = files.remove(copy);
         if (received == null) {
             throw new IOException("no copy " + copy);

@@ -3,6 +3,7 @@ package io.quorlite.internal.simulation;
 import io.quorlite.internal.kvstore.SqliteStore;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.storage.bundle.Bundle;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -38,8 +39,8 @@ final class PowerLossStores implements Store.Factory {
     }
 
     @Override
-    public void install(Path copy, Path file) throws IOException {
-        SqliteStore.FACTORY.install(copy, file);
+    public void install(Path copy, Path file, Throttle throttle) throws IOException {
+        SqliteStore.FACTORY.install(copy, file, throttle);
     }
 
     @Override

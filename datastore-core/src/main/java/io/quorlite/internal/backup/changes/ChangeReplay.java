@@ -85,7 +85,7 @@ public final class ChangeReplay implements AutoCloseable {
             ChangeReplay replay = new ChangeReplay(directory.resolve("replay.db"), origin, pastMismatch, throttle);
             boolean loaded = false;
             try {
-                replay.replica.install(snapshot);
+                replay.replica.install(snapshot, throttle);
                 var unused = replay.applyEntries(in, RecoveryPoint.LATEST);
                 replay.millis = millis;
                 replay.noteGood();

@@ -16,6 +16,7 @@ import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.statemachine.KvStateMachine;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
@@ -45,8 +46,9 @@ final class OfflineReplica implements AutoCloseable {
     }
 
     /** Verifies and installs a snapshot, and takes ownership of its file. */
-    void install(Path snapshot) throws IOException {
-        new StoreSnapshots(state, databases, () -> false).install(snapshot, state::install);
+    void install(Path snapshot, Throttle throttle) throws IOException {
+        new StoreSnapshots(state, databases, () -> false)
+                .install(snapshot, keys -> state.install(keys, throttle), throttle);
         sql.replaced();
         finishStep();
     }

@@ -190,11 +190,16 @@ public final class StoreSnapshots {
      * @throws IOException if the snapshot is truncated or corrupt; nothing has been replaced in that case
      */
     public void install(Path copy, Installation keys) throws IOException {
-        databases.replace(unpack(copy));
+        install(copy, keys, Throttle.none());
+    }
+
+    /** Installs a snapshot as {@link #install(Path, Installation)} does, and unpacks its SQL databases at the pace of {@code throttle}. */
+    public void install(Path copy, Installation keys, Throttle throttle) throws IOException {
+        databases.replace(unpack(copy, throttle));
         keys.install(copy);
     }
 
-    private Map<Long, Path> unpack(Path copy) throws IOException {
+    private Map<Long, Path> unpack(Path copy, Throttle throttle) throws IOException {
         Bundle bundle = state.sqlBundleOf(copy);
         Map<Long, Path> parts = new TreeMap<>();
         for (String id : bundle.names()) {
@@ -206,9 +211,9 @@ public final class StoreSnapshots {
         }
         boolean verified = false;
         try {
-            bundle.unpack(copy, id -> parts.get(Long.parseUnsignedLong(id, 16)), () -> {});
+            bundle.unpack(copy, id -> parts.get(Long.parseUnsignedLong(id, 16)), throttle::step);
             for (Path part : parts.values()) {
-                var unusedCommitGroups = SqlFile.verify(part, Throttle.none());
+                var unusedCommitGroups = SqlFile.verify(part, throttle);
             }
             verified = true;
             return parts;

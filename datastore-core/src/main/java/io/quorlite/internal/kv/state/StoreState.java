@@ -222,9 +222,14 @@ public final class StoreState implements AutoCloseable {
 
     /** Replaces the database with the snapshot {@code copy}, discarding the old one. */
     public void install(Path copy) throws IOException {
+        install(copy, Throttle.none());
+    }
+
+    /** Replaces the database as {@link #install(Path)} does, and verifies the snapshot at the pace of {@code throttle}. */
+    public void install(Path copy, Throttle throttle) throws IOException {
         replace(old -> {
             old.abandon();
-            stores.install(copy, file);
+            stores.install(copy, file, throttle);
         });
     }
 
@@ -297,7 +302,7 @@ public final class StoreState implements AutoCloseable {
                 opened.store.abandon();
                 betweenDatabases = true;
             }
-            stores.install(copy, file);
+            stores.install(copy, file, Throttle.none());
             opened = openStore(file);
             betweenDatabases = false;
             corrupt = false;

@@ -4,6 +4,7 @@ import io.quorlite.internal.kvstore.SqliteStore;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ final class RollbackCopy {
                 DurableFile.replace(data.raft().resolve(SNAPSHOT_RECORD), Files.readAllBytes(snapshot));
             }
         }
-        var unused = SqliteStore.install(copy, data.database());
+        var unused = SqliteStore.install(copy, data.database(), Throttle.none());
         return true;
     }
 

@@ -12,6 +12,7 @@ import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -197,9 +198,9 @@ class StoreStateTest {
         }
 
         @Override
-        public void install(Path copy, Path file) throws IOException {
+        public void install(Path copy, Path file, Throttle throttle) throws IOException {
             verifying.run();
-            SqliteStore.FACTORY.install(copy, file);
+            SqliteStore.FACTORY.install(copy, file, throttle);
         }
 
         @Override

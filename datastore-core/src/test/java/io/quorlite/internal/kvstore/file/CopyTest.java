@@ -9,6 +9,7 @@ import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.mvcc.KeySpace;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.FileAlreadyExistsException;
@@ -82,7 +83,7 @@ class CopyTest {
             fixture.store.abandon(); // leaves a WAL that must not be replayed into the new file
             assertThat(Files.size(DatabaseFiles.sibling(file, "-wal"))).isPositive();
 
-            CopiedDatabase installed = SqliteStore.install(copy, file);
+            CopiedDatabase installed = SqliteStore.install(copy, file, Throttle.none());
 
             assertThat(installed.position().appliedIndex()).isEqualTo(2);
             assertThat(names()).containsExactly("other.db", "store.db");
@@ -132,7 +133,8 @@ class CopyTest {
         bytes[at] ^= 1;
         Files.write(copy, bytes);
 
-        assertThatThrownBy(() -> SqliteStore.install(copy, file)).isInstanceOf(CorruptDatabaseException.class);
+        assertThatThrownBy(() -> SqliteStore.install(copy, file, Throttle.none()))
+                .isInstanceOf(CorruptDatabaseException.class);
 
         try (StoreFixture fixture = new StoreFixture(file)) {
             assertThat(fixture.dump(KeySpace.LATEST)).isEqualTo("a=needle-needle@2");
