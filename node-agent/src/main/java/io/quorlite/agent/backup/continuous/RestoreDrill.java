@@ -212,6 +212,7 @@ public final class RestoreDrill {
 
     private Proof prove() throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
+        Base base = progress().base();
         Live live = live();
         if (!DatastoreWaits.waitUntil(
                 () -> context.feed()
@@ -222,6 +223,10 @@ public final class RestoreDrill {
             throw new IOException("the changes up to revision " + live.revision + " were not uploaded within "
                     + DurationText.format(UPLOAD_WAIT));
         }
+        // The segments may end before the live index, with no change in between. A replay up to the live index would
+        // take those entries for a gap as soon as a newer base backup is in the target.
+        long index = Math.max(
+                base == null ? 0 : base.index(), Math.min(live.index, progress().uploadedIndex()));
         int timeline = progress().knownUpkeep().timeline();
         Path directory = context.staging().resolve("restore-drill");
         FileTrees.delete(directory);
@@ -236,7 +241,7 @@ public final class RestoreDrill {
                     new FailOnWarning(),
                     new Recovery.Options(timeline, false, throttle, InstantSource.system()));
             Path file = directory.resolve("backup.db");
-            Recovery.Result result = recovery.rebuild(RecoveryPoint.LATEST.within(0, live.index), file);
+            Recovery.Result result = recovery.rebuild(RecoveryPoint.LATEST.within(0, index), file);
             Backup backup = BackupFiles.verify(file, throttle).backup();
             if (context.settings().includeCa() && recovery.clusterCa() == null) {
                 throw failed("The backup lacks the cluster's CA.");

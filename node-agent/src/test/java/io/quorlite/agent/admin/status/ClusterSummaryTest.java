@@ -11,6 +11,7 @@ import io.quorlite.agent.admin.status.ClusterSummary.KnownMember;
 import io.quorlite.agent.admin.status.ClusterSummary.MemberResponse;
 import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.backup.continuous.ContinuousStatus;
+import io.quorlite.agent.backup.continuous.ContinuousStatus.Drill;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.replication.Impairment;
@@ -20,6 +21,7 @@ import io.quorlite.roles.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -457,6 +459,43 @@ class ClusterSummaryTest {
                 .singleElement()
                 .asString()
                 .startsWith("W-CONTINUOUS-BEHIND no node has taken over");
+    }
+
+    @Test
+    void warnsOfFailedOrOverdueRestoreDrill() {
+        voters(1);
+        NodeStatus local = status(1, 1, 1_000, ENDS);
+        answers.put(1L, MemberResponse.of(local));
+
+        ClusterStatus cluster = ClusterSummary.of(local, known, answers, NOW);
+        String recent = NOW.minusSeconds(7_000).toString();
+        String old = NOW.minusSeconds(7_300).toString();
+
+        assertThat(drillWarnings(cluster, old, new Drill(3_600, recent, 1, "n1", null)))
+                .isEmpty();
+        assertThat(drillWarnings(cluster, recent, new Drill(3_600, null, 0, "", null)))
+                .isEmpty();
+        assertThat(drillWarnings(cluster, old, new Drill(0, old, 1, "n1", null)))
+                .isEmpty();
+        for (String proven : Arrays.asList(old, null)) {
+            assertThat(drillWarnings(cluster, old, new Drill(3_600, proven, 1, "n1", null)))
+                    .singleElement()
+                    .asString()
+                    .startsWith("no restore drill has succeeded for two intervals");
+        }
+        assertThat(drillWarnings(cluster, old, new Drill(0, recent, 1, "n2", "a segment is missing")))
+                .singleElement()
+                .asString()
+                .startsWith("the restore drill failed on n2: a segment is missing.");
+    }
+
+    private static List<String> drillWarnings(ClusterStatus cluster, String earliest, Drill drill) {
+        ContinuousStatus backup = new ContinuousStatus(
+                "/backups", "n1", earliest, earliest, cluster.revision(), 0, null, 1, Map.of(), List.of(), drill);
+        return BackupWarnings.withContinuous(cluster, backup, NOW).warnings().stream()
+                .filter(warning -> warning.code().equals("W-CONTINUOUS-DRILL"))
+                .map(ClusterStatus.Warning::text)
+                .toList();
     }
 
     private static List<String> continuousWarnings(

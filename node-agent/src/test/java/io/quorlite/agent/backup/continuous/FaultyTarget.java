@@ -17,7 +17,9 @@ final class FaultyTarget implements BackupTarget {
         /** Uploads fail, and everything else works. */
         FULL,
         /** Uploads block until the fault ends. */
-        HANGING
+        HANGING,
+        /** Deletions fail, as under an object lock, and everything else works. */
+        LOCKED
     }
 
     private final BackupTarget real;
@@ -98,6 +100,9 @@ final class FaultyTarget implements BackupTarget {
 
     @Override
     public void delete(List<String> names) throws IOException {
+        if (fault == Fault.LOCKED && !names.isEmpty()) {
+            throw new IOException("the target forbids deleting objects");
+        }
         reach().delete(names);
     }
 

@@ -189,6 +189,39 @@ class UploadLoopTest {
     }
 
     @Test
+    void keepsUploadingWhileTargetRejectsDeletionsAndReportsOnlyExpiredObjects() throws Exception {
+        uploads.start("n1", store, Fault.LOCKED);
+        uploads.awaitUploaded(store);
+        for (int i = 0; i < 6; i++) {
+            write("key-" + i);
+        }
+        var unused = uploads.advance(Duration.ofDays(1));
+        write("next day");
+        await("a merged segment beside its parts", () -> {
+            List<ChainLink> segments = uploads.chains().segments();
+            return segments.stream().map(ChainLink::firstIndex).distinct().count() < segments.size();
+        });
+        write("after the merge");
+        assertLatestIsCurrent();
+
+        ChainLink oldest = uploads.chains().bases().get(0);
+        for (int i = 0; i < 3; i++) {
+            int before = uploads.chains().bases().size();
+            unused = uploads.advance(uploads.retention.plusDays(1));
+            put(store, "after the retention", "" + i);
+            await("a base backup", () -> uploads.chains().bases().size() > before);
+        }
+        assertThat(uploads.awaitFailure(store)).isEqualTo("the target forbids deleting objects");
+        put(store, "during the failure", "1");
+        await("the upload", () -> uploads.status(store).revision() == store.revision());
+        assertLatestIsCurrent();
+
+        uploads.target("n1").set(Fault.NONE);
+        uploads.awaitUploaded(store);
+        assertThat(uploads.chains().bases()).doesNotContain(oldest);
+    }
+
+    @Test
     void takesNewBaseBackupIfAnotherProgramDeletedObjects() throws Exception {
         uploads.retention = Duration.ofSeconds(2);
         startAndUpload();
@@ -467,33 +500,32 @@ class UploadLoopTest {
     }
 
     @Test
-    void scheduledDrillProvesTheBackupAndReportsCorruptSegment() throws Exception {
-        uploads.drill = Duration.ofHours(1);
-        startAndUpload();
-        get(store.compact(store.revision(), true));
-        write("second");
-        await("the first drill", () -> drill().proven() != null);
-        await("a drill of the newest revision", () -> {
-            var unused = uploads.advance(Duration.ofMinutes(61));
-            return drill().revision() == store.revision();
-        });
-        assertThat(drill().failure()).isNull();
+    void reportsFollowerWhoseClockDiffersFromTheLeaders() throws Exception {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp.resolve("cluster"), config -> {}).startAll()) {
+            Datastore leader = cluster.member(cluster.leader());
+            String follower = "n" + cluster.follower();
+            uploads.clockError(follower).set(-Duration.ofMinutes(5).toMillis());
+            for (int member = 0; member < LoopbackCluster.SIZE; member++) {
+                uploads.start("n" + member, cluster.member(member));
+            }
 
-        uploads.stop("n1");
-        uploads.drill = null;
-        uploads.start("n1", store);
-        write("third");
-        for (ChainLink link : List.of(newestBase(), uploads.chains().bases().get(0))) {
-            Files.write(uploads.directory.resolve(link.name()), new byte[100]);
+            await("the warning", () -> {
+                put(leader, "a", "1");
+                return !nodeProblems(leader).isEmpty();
+            });
+            assertThat(nodeProblems(leader)).singleElement().satisfies(problem -> {
+                assertThat(problem.node()).isEqualTo(follower);
+                assertThat(problem.problem()).startsWith("its clock is more than 30 s behind the leader's");
+            });
+
+            uploads.clockError(follower).set(0);
+            await("no warning", () -> nodeProblems(leader).isEmpty());
+            uploads.close();
         }
-        assertThatThrownBy(() -> uploads.drill("n1").run()).hasMessageContaining("is corrupt");
-        assertThat(drill().failure()).contains("is corrupt");
-        assertThat(uploads.staging("n1").resolve("restore-drill")).doesNotExist();
     }
 
-    private ContinuousStatus.Drill drill() {
-        return Objects.requireNonNullElse(
-                uploads.status(store).drill(), new ContinuousStatus.Drill(0, null, 0, "", null));
+    private List<ContinuousStatus.NodeProblem> nodeProblems(Datastore member) {
+        return Objects.requireNonNullElse(uploads.status(member).nodeProblems(), List.of());
     }
 
     static void copyTree(Path from, Path to) throws IOException {
