@@ -170,13 +170,20 @@ public final class NodeClient implements AutoCloseable {
      */
     private synchronized ManagedChannel readyChannel() {
         long version = keys == null ? 0 : keys.version();
-        if (version != keysVersion) {
-            close();
-            channel = null;
-            keysVersion = version;
+        ManagedChannel open = channel;
+        if (open == null || version != keysVersion) {
+            try {
+                open = open();
+                close();
+                channel = open;
+                keysVersion = version;
+            } catch (StatusRuntimeException e) {
+                if (open == null) {
+                    throw e;
+                }
+                // a rejoining node has no credentials yet, so calls keep failing on the old channel
+            }
         }
-        ManagedChannel open = channel == null ? open() : channel;
-        channel = open;
         if (open.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             open.resetConnectBackoff();
         }
