@@ -201,15 +201,16 @@ class UploadLoopTest {
             List<ChainLink> segments = uploads.chains().segments();
             return segments.stream().map(ChainLink::firstIndex).distinct().count() < segments.size();
         });
-        write("after the merge");
+        write("after the merge"); // its record also has the base backup that preceded the merge
         assertLatestIsCurrent();
 
         ChainLink oldest = uploads.chains().bases().get(0);
         for (int i = 0; i < 3; i++) {
-            int before = uploads.chains().bases().size();
+            long before = recordedBaseIndex();
             unused = uploads.advance(uploads.retention.plusDays(1));
             put(store, "after the retention", "" + i);
-            await("a base backup", () -> uploads.chains().bases().size() > before);
+            // the uploader notes a base backup's age after the upload, so the clock must not move before that
+            await("the record of a base backup", () -> recordedBaseIndex() > before);
         }
         assertThat(uploads.awaitFailure(store)).isEqualTo("the target forbids deleting objects");
         put(store, "during the failure", "1");
@@ -219,6 +220,11 @@ class UploadLoopTest {
         uploads.target("n1").set(Fault.NONE);
         uploads.awaitUploaded(store);
         assertThat(uploads.chains().bases()).doesNotContain(oldest);
+    }
+
+    private long recordedBaseIndex() {
+        UploadState state = Objects.requireNonNull(UploadState.of(store.system().get(UploadState.RECORD)));
+        return Objects.requireNonNull(state.base()).index();
     }
 
     @Test
