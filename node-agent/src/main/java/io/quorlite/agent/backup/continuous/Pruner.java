@@ -66,7 +66,7 @@ final class Pruner {
                 .filter(base -> base.lastIndex() <= expiredIndex)
                 .reduce(all.get(0), (older, newer) -> newer);
         deleteBefore(timeline, all, first.lastIndex());
-        Instant abandoned = Instant.ofEpochMilli(context.clock().millis()).minus(UPLOAD_AGE_MAX);
+        Instant abandoned = Instant.now().minus(UPLOAD_AGE_MAX);
         timeline.target().discardUnfinished(timeline.key(ChainLink.BASES), abandoned);
         timeline.target().discardUnfinished(timeline.key(ChainLink.SEGMENTS), abandoned);
         deleteIfAllowed(timeline, upTo(timeline.names(BackupTimeline.HEADS, 0), newest.lastIndex()));

@@ -190,9 +190,11 @@ class BackupSimulationTest {
             }
             case ROLLBACK -> rollBack();
             case DAYS_PASS -> {
+                long before = uploads.recordedBaseIndex(leader());
                 var unused = uploads.advance(Duration.ofHours(25));
                 sound.add(write());
-                awaitBaseAfter(history.lastKey());
+                // the base backup is due at once, so it may or may not have that write
+                await("a base backup", () -> uploads.recordedBaseIndex(leader()) > before);
             }
         }
     }
@@ -244,13 +246,6 @@ class BackupSimulationTest {
                 "a new timeline",
                 () -> uploads.status(leader()).timeline() > timeline
                         && uploads.status(leader()).earliest() != null);
-    }
-
-    private void awaitBaseAfter(long millis) {
-        await("a base backup", () -> {
-            UploadState state = UploadState.of(leader().system().get(UploadState.RECORD));
-            return state != null && state.base() != null && state.base().millis() >= millis;
-        });
     }
 
     private void settle() throws Exception {

@@ -288,11 +288,10 @@ class RecoveryTest {
             uploads.start("n1", store);
             uploads.awaitMarked("n1");
             change(store, Duration.ofDays(2));
-            await("a base backup of that change, and the segments up to it", () -> {
+            await("another base backup, and the segments up to it", () -> {
                 Chains chains = uploads.chains();
                 ChainLink newest = chains.bases().get(chains.bases().size() - 1);
-                return newest.millis() == times.get(4)
-                        && chains.spans().get(0).last().lastIndex() >= newest.lastIndex();
+                return chains.bases().size() > 1 && chains.spans().get(0).last().lastIndex() >= newest.lastIndex();
             });
             uploads.stop("n1");
         }

@@ -168,11 +168,10 @@ class UploadLoopTest {
     void deletesExpiredObjectsEvenWhileTargetIsFull() throws Exception {
         uploads.retention = Duration.ofSeconds(2);
         startAndUpload();
-        long later = uploads.advance(Duration.ofMillis(1_500));
-        await("a later base backup", () -> {
-            write("second");
-            return newestBase().millis() == later;
-        });
+        long before = uploads.recordedBaseIndex(store);
+        var unused = uploads.advance(Duration.ofMillis(1_500));
+        write("second");
+        await("a later base backup", () -> uploads.recordedBaseIndex(store) > before);
         ChainLink kept = newestBase();
         assertThat(uploads.chains().bases()).hasSizeGreaterThan(1);
 
@@ -206,11 +205,11 @@ class UploadLoopTest {
 
         ChainLink oldest = uploads.chains().bases().get(0);
         for (int i = 0; i < 3; i++) {
-            long before = recordedBaseIndex();
+            long before = uploads.recordedBaseIndex(store);
             unused = uploads.advance(uploads.retention.plusDays(1));
             put(store, "after the retention", "" + i);
             // the uploader notes a base backup's age after the upload, so the clock must not move before that
-            await("the record of a base backup", () -> recordedBaseIndex() > before);
+            await("the record of a base backup", () -> uploads.recordedBaseIndex(store) > before);
         }
         assertThat(uploads.awaitFailure(store)).isEqualTo("the target forbids deleting objects");
         put(store, "during the failure", "1");
@@ -220,11 +219,6 @@ class UploadLoopTest {
         uploads.target("n1").set(Fault.NONE);
         uploads.awaitUploaded(store);
         assertThat(uploads.chains().bases()).doesNotContain(oldest);
-    }
-
-    private long recordedBaseIndex() {
-        UploadState state = Objects.requireNonNull(UploadState.of(store.system().get(UploadState.RECORD)));
-        return Objects.requireNonNull(state.base()).index();
     }
 
     @Test

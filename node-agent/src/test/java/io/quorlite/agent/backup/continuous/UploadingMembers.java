@@ -172,6 +172,13 @@ final class UploadingMembers implements AutoCloseable {
         });
     }
 
+    /** Returns the index of the newest base backup that the uploader has recorded in the cluster, or 0. */
+    long recordedBaseIndex(Datastore store) {
+        UploadState state = UploadState.of(store.system().get(UploadState.RECORD));
+        UploadState.Base base = state == null ? null : state.base();
+        return base == null ? 0 : base.index();
+    }
+
     String awaitFailure(Datastore store) {
         await("a failure", () -> status(store).failure() != null);
         return String.valueOf(status(store).failure());
