@@ -9,7 +9,7 @@ import io.quorlite.internal.kv.proposal.SystemCalls;
 import io.quorlite.internal.kv.state.CompactionSweep;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.membership.RoleKeeper;
-import io.quorlite.internal.sql.replication.SqlReplicas;
+import io.quorlite.internal.sql.replication.SqlLogDispatcher;
 import io.quorlite.internal.watch.WatchHub;
 import io.quorlite.members.Alarms;
 import java.io.IOException;
@@ -29,7 +29,7 @@ record ServicePause(
         Alarms alarms,
         CompactionSweep sweep,
         PreRestoreData preRestoreData,
-        SqlReplicas sql)
+        SqlLogDispatcher sql)
         implements Rebuild.Service {
     @Override
     public void suspend(DatastoreException reason) {

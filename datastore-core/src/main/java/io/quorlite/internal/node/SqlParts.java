@@ -14,8 +14,8 @@ import io.quorlite.internal.sql.function.ApplicationExtensions;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.replication.CommitGroupProposer;
 import io.quorlite.internal.sql.replication.SqlExports;
+import io.quorlite.internal.sql.replication.SqlLogDispatcher;
 import io.quorlite.internal.sql.replication.SqlRebuild;
-import io.quorlite.internal.sql.replication.SqlReplicas;
 import io.quorlite.internal.sql.routing.DatabaseCatalog;
 import io.quorlite.internal.sql.routing.DatabaseSessions;
 import io.quorlite.internal.sql.routing.ExportCheck;
@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
  * @param rebuild repairs corrupt or diverged databases, and resumes those paused for lack of disk space
  */
 public record SqlParts(
-        SqlReplicas replicas,
+        SqlLogDispatcher replicas,
         DatabaseCatalog catalog,
         DatabaseSessions sessions,
         ExportCheck exportCheck,
@@ -89,7 +89,7 @@ public record SqlParts(
                 () -> new LeaderSqlTransport(
                         log.replication(), directory.identity().memberId(), config.requestTimeout()));
         return new SqlParts(
-                new SqlReplicas(state, all),
+                new SqlLogDispatcher(state, all),
                 catalog,
                 sessions,
                 new ExportCheck(catalog, sessions, log.replication()::canFetchDatabase),

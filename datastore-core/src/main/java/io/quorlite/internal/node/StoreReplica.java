@@ -26,7 +26,7 @@ import io.quorlite.internal.membership.group.GroupParts;
 import io.quorlite.internal.membership.group.MembershipRequest;
 import io.quorlite.internal.membership.group.MembershipRequestHandler;
 import io.quorlite.internal.memory.HeapLimits;
-import io.quorlite.internal.sql.replication.SqlReplicas;
+import io.quorlite.internal.sql.replication.SqlLogDispatcher;
 import io.quorlite.internal.sql.routing.ForwardedSqlRequest;
 import io.quorlite.internal.sql.routing.LeaderSessions;
 import io.quorlite.internal.statemachine.Outcome;
@@ -87,7 +87,7 @@ public final class StoreReplica implements Replica {
     private final HeapLimits heap;
     private final ApplyMetrics metrics;
     private final Integrity integrity;
-    private final SqlReplicas sql;
+    private final SqlLogDispatcher sql;
     private final LeaderSessions sqlSessions;
     private final StoreSnapshots snapshots;
     private final Consumer<Throwable> fatal;

@@ -10,7 +10,7 @@ import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.ReplacedDatabases;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.mvcc.ResultMemory;
-import io.quorlite.internal.sql.replication.SqlReplicas;
+import io.quorlite.internal.sql.replication.SqlLogDispatcher;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.statemachine.KvStateMachine;
@@ -34,7 +34,7 @@ final class OfflineReplica implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final StoreState state;
     private final SqlDatabases databases;
-    private final SqlReplicas sql;
+    private final SqlLogDispatcher sql;
 
     /** Creates an empty replica, whose SQL databases are stored next to the key-value database {@code database}. */
     OfflineReplica(Path database, long clusterId) throws IOException {
@@ -42,7 +42,7 @@ final class OfflineReplica implements AutoCloseable {
         state = new StoreState(SqliteStore.FACTORY, database, clusterId, 1, failure::set);
         databases =
                 new SqlDatabases(DatabaseFiles.sqlDirectory(database), SqlDatabase.Environment.offline(failure::set));
-        sql = new SqlReplicas(state, databases);
+        sql = new SqlLogDispatcher(state, databases);
     }
 
     /** Verifies and installs a snapshot, and takes ownership of its file. */

@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /** One committed transaction that is being written to a database's WAL, chunk by chunk. It has no effect unless {@link #commit} succeeds. Not thread-safe. */
 public final class PageUpdate {
-    private final ReplicatedFile file;
+    private final PageStore file;
     private final PageImage before;
     private final PageChecksums checksums;
     private final WalWriter writer;
@@ -19,7 +19,7 @@ public final class PageUpdate {
     private final byte[] firstPage;
 
     /** @param checksums the checksums of {@code before}, which this update changes; empty if the transaction replaces all pages */
-    PageUpdate(ReplicatedFile file, PageImage before, PageChecksums checksums, WalWriter writer, int pageCount)
+    PageUpdate(PageStore file, PageImage before, PageChecksums checksums, WalWriter writer, int pageCount)
             throws IOException {
         this.file = file;
         this.before = before;

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.sqlite.SQLiteConnection;
 
 /**
- * Keeps the WAL of an SQL database short. A checkpoint must not overlap a hidden commit (see {@link ReplicatedFile}), so it runs between two commit groups, on the thread that
+ * Keeps the WAL of an SQL database short. A checkpoint must not overlap a hidden commit (see {@link PageStore}), so it runs between two commit groups, on the thread that
  * applies the log. To keep that pause short, the WAL is synced in the background beforehand. Not thread-safe, except where stated.
  */
 public final class WalCheckpoints implements AutoCloseable {
@@ -47,7 +47,7 @@ public final class WalCheckpoints implements AutoCloseable {
     private static final int READER_WAIT_MILLIS = 20;
     private static final long SYNC_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final ReplicatedFile pages;
+    private final PageStore pages;
     private final SQLiteConnection connection;
     private final Executor threads;
     private final Consumer<Throwable> failures;
@@ -65,8 +65,7 @@ public final class WalCheckpoints implements AutoCloseable {
      * @param connection a write connection that has no open transaction during checkpoints
      * @param failures called with an error from a background sync
      */
-    public WalCheckpoints(
-            ReplicatedFile pages, SQLiteConnection connection, Executor threads, Consumer<Throwable> failures)
+    public WalCheckpoints(PageStore pages, SQLiteConnection connection, Executor threads, Consumer<Throwable> failures)
             throws SQLException {
         this.pages = pages;
         this.connection = connection;

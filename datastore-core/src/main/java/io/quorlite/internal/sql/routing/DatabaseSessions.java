@@ -71,7 +71,7 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
      */
     public Session session(SqlDatabase database) throws SessionException {
         String id = Long.toHexString(database.id());
-        return new MemberSession(
+        return new RoutingSession(
                 database.open(barrier(database), leading, timer),
                 () -> new RemoteSession(leaders.get(), id, false),
                 // Use the local session if the database is closed, so that it reports the error. A forwarded client

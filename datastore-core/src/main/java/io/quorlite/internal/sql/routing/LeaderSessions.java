@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Hosts, on the leader, the SQL sessions of clients connected to other members; see {@link MemberSession}. Uses threads
+ * Hosts, on the leader, the SQL sessions of clients connected to other members; see {@link RoutingSession}. Uses threads
  * only while sessions are active. Thread-safe; only {@link #close} blocks.
  */
 public final class LeaderSessions implements AutoCloseable {

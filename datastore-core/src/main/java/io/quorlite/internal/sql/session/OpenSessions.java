@@ -26,7 +26,7 @@ public final class OpenSessions implements AutoCloseable {
     private volatile SessionMemory memory = SessionMemory.OF_PROCESS;
     private final Executor threads;
     private final Consumer<Throwable> failures;
-    private final Set<ClientSession> open = ConcurrentHashMap.newKeySet();
+    private final Set<LocalSession> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ending = new AtomicBoolean();
     private @Nullable ScheduledFuture<?>
             idleCheck; // the periodic idle check, set while sessions exist; guarded by this
@@ -48,7 +48,7 @@ public final class OpenSessions implements AutoCloseable {
      *
      * @param timer runs the periodic idle check, which never blocks
      */
-    synchronized void add(ClientSession session, ScheduledExecutorService timer) throws SqlFailure {
+    synchronized void add(LocalSession session, ScheduledExecutorService timer) throws SqlFailure {
         if (closed) {
             throw SqlFailure.databaseClosed();
         }
@@ -100,7 +100,7 @@ public final class OpenSessions implements AutoCloseable {
         return open.isEmpty();
     }
 
-    synchronized void remove(ClientSession session) {
+    synchronized void remove(LocalSession session) {
         open.remove(session);
         if (open.isEmpty() && idleCheck != null) {
             idleCheck.cancel(false);
@@ -117,6 +117,6 @@ public final class OpenSessions implements AutoCloseable {
                 idleCheck.cancel(false);
             }
         }
-        open.forEach(ClientSession::end);
+        open.forEach(LocalSession::end);
     }
 }

@@ -8,12 +8,12 @@ import java.util.List;
 final class RequestSavepoint {
     private static final String NAME = "quorlite_whole";
 
-    private final SqlSession session;
+    private final TransactionRunner session;
     private String name = NAME;
     private boolean balanced; // whether the request releases exactly the savepoints that it creates
     private long unbalancedRequests;
 
-    RequestSavepoint(SqlSession session) {
+    RequestSavepoint(TransactionRunner session) {
         this.session = session;
     }
 

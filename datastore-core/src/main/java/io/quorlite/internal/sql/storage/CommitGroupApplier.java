@@ -32,7 +32,7 @@ final class CommitGroupApplier {
     /** The approximate heap size of a task in the apply queue. */
     private static final long TASK_BYTES = 128;
 
-    private final ReplicaFile file;
+    private final OnDemandDatabase file;
     private final ApplyQueue queue;
     private final StagedChunks staged;
     private final UnappliedCommitGroups unapplied;
@@ -42,7 +42,7 @@ final class CommitGroupApplier {
     private volatile long resumeAtFreeBytes; // the free space at which a paused database is retried
 
     CommitGroupApplier(
-            ReplicaFile file, ApplyQueue queue, StagedChunks staged, DatabaseHealth health, ApplySpace space) {
+            OnDemandDatabase file, ApplyQueue queue, StagedChunks staged, DatabaseHealth health, ApplySpace space) {
         this.file = file;
         this.queue = queue;
         this.staged = staged;

@@ -7,7 +7,7 @@ import io.quorlite.internal.sql.statement.SqlReaders;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.sql.write.LeaderTransactions;
 import io.quorlite.internal.sql.write.ReplicaSettings;
-import io.quorlite.internal.sql.write.SqlReplica;
+import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.sql.write.WriteScheduler;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * @param leader runs clients' write transactions while this member is the leader
  */
 public record OpenDatabase(
-        SqlReplica replica, SqlReaders readers, WriteScheduler scheduler, LeaderTransactions leader) {
+        WritableReplica replica, SqlReaders readers, WriteScheduler scheduler, LeaderTransactions leader) {
     private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
     private static final String QUARANTINE_SUFFIX = ".damaged";
     private static final List<String> PARTS = List.of("", "-wal");
@@ -54,9 +54,9 @@ public record OpenDatabase(
                 environment.statementNanosMax(),
                 quota,
                 environment.applySpace());
-        SqlReplica replica;
+        WritableReplica replica;
         try {
-            replica = SqlReplica.open(file, id, settings, checksums, environment.threads(), failures);
+            replica = WritableReplica.open(file, id, settings, checksums, environment.threads(), failures);
         } catch (CorruptDatabaseException corruption) {
             log.error(
                     "the SQL database {} is corrupt; moving the file to {}{}",
@@ -65,7 +65,7 @@ public record OpenDatabase(
                     QUARANTINE_SUFFIX,
                     corruption);
             quarantine(file);
-            replica = SqlReplica.open(file, id, settings, checksums, environment.threads(), failures);
+            replica = WritableReplica.open(file, id, settings, checksums, environment.threads(), failures);
         }
         WriteScheduler scheduler =
                 new WriteScheduler(replica, environment.log(), environment.outcomeNanosMax(), failures);

@@ -7,9 +7,9 @@ import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.WriteRejection;
 import io.quorlite.internal.sql.function.SqlExtensions;
-import io.quorlite.internal.sql.session.ClientSession;
+import io.quorlite.internal.sql.session.LocalSession;
 import io.quorlite.internal.sql.session.OpenSessions;
-import io.quorlite.internal.sql.session.SqlSession;
+import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.write.CommitGroupLog;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This member's replica of one SQL database. It connects the log and the clients' sessions to the database's
- * {@link ReplicaFile}, and stops them in order when it closes. Thread-safe; the calls that deliver log entries must
+ * {@link OnDemandDatabase}, and stops them in order when it closes. Thread-safe; the calls that deliver log entries must
  * come from one thread, in log order.
  */
 public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
@@ -111,7 +111,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     private final ApplyQueue queue;
     private final OpenSessions sessions;
     private final StagedChunks staged;
-    private final ReplicaFile file;
+    private final OnDemandDatabase file;
     private final CommitGroupApplier applier;
     private volatile long servingFrom;
 
@@ -148,7 +148,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         this.health = new DatabaseHealth(id, environment.fatal(), this::stop);
         this.sessions = new OpenSessions(environment.threads(), health);
         this.queue = new ApplyQueue(environment.threads(), dispatched, health);
-        this.file = new ReplicaFile(
+        this.file = new OnDemandDatabase(
                 path,
                 id,
                 environment,
@@ -184,7 +184,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         }
     }
 
-    ReplicaFile file() {
+    OnDemandDatabase file() {
         return file;
     }
 
@@ -215,7 +215,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                     Condition.UNREACHABLE, "this member cannot open the database: " + e.getMessage());
         }
         try {
-            return ClientSession.open(limited -> session(taken, limited, elected), barrier, timer, sessions);
+            return LocalSession.open(limited -> session(taken, limited, elected), barrier, timer, sessions);
         } finally {
             release();
         }
@@ -226,7 +226,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      *
      * @param barrier awaited before a read takes its snapshot; it should call {@link #awaitApplied} with the read index
      */
-    SqlSession session(ReadBarrier barrier) {
+    TransactionRunner session(ReadBarrier barrier) {
         OpenDatabase taken = acquire();
         try {
             return session(taken, barrier, () -> false);
@@ -235,7 +235,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         }
     }
 
-    private SqlSession session(OpenDatabase parts, ReadBarrier barrier, BooleanSupplier elected) {
+    private TransactionRunner session(OpenDatabase parts, ReadBarrier barrier, BooleanSupplier elected) {
         BooleanSupplier aboutToLead = () -> !isClosed() && !needsSnapshot() && !isPaused() && elected.getAsBoolean();
         ReadBarrier reads = () -> {
             awaitApplied(servingFrom);
@@ -243,7 +243,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         };
         ReadBarrier healthChecking = new HealthCheckingBarrier(
                 health, reads, () -> file.awaitLeading(aboutToLead, environment.outcomeNanosMax()));
-        return new SqlSession(
+        return new TransactionRunner(
                 parts.readers(), parts.leader(), healthChecking, environment.millis(), environment.seeds());
     }
 
@@ -251,7 +251,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return sessions;
     }
 
-    /** Returns the last commit group and log entry that this database has applied; see {@link ReplicaFile#position}. */
+    /** Returns the last commit group and log entry that this database has applied; see {@link OnDemandDatabase#position}. */
     CommitGroupPosition position() {
         return file.position();
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * release that lock meanwhile, so the caller must hold it exactly once.
  */
 final class GroupProposals {
-    private final SqlReplica replica;
+    private final WritableReplica replica;
     private final CommitGroupLog log;
     private final ReentrantLock lock;
     private final WriterUse use;
@@ -41,7 +41,7 @@ final class GroupProposals {
      * @param afterFailedGroup called with the lock held, after a group has failed and the write connection is free
      */
     GroupProposals(
-            SqlReplica replica,
+            WritableReplica replica,
             CommitGroupLog log,
             ReentrantLock lock,
             WriterUse use,

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderTransactions {
     private static final Set<String> FREEING = Set.of("DELETE", "DROP", "VACUUM", "PRAGMA");
 
-    private final SqlReplica replica;
+    private final WritableReplica replica;
     private final WriteScheduler scheduler;
     private final LongSupplier millis;
     private final Supplier<@Nullable WriteRejection> writeRejection;
@@ -47,7 +47,7 @@ public final class LeaderTransactions {
      * @param failures called with an error that leaves this replica unable to write
      */
     public LeaderTransactions(
-            SqlReplica replica,
+            WritableReplica replica,
             WriteScheduler scheduler,
             LongSupplier millis,
             Supplier<@Nullable WriteRejection> writeRejection,

@@ -40,7 +40,7 @@ public final class WriteScheduler {
 
     private static final long LOCK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final SqlReplica replica;
+    private final WritableReplica replica;
     private final long outcomeNanosMax;
     private final Consumer<Throwable> failures;
 
@@ -64,12 +64,13 @@ public final class WriteScheduler {
      * @param outcomeNanosMax how long a client waits for replication before the outcome is reported as unknown
      * @param failures called with an error that leaves this replica unable to write
      */
-    public WriteScheduler(SqlReplica replica, CommitGroupLog log, long outcomeNanosMax, Consumer<Throwable> failures) {
+    public WriteScheduler(
+            WritableReplica replica, CommitGroupLog log, long outcomeNanosMax, Consumer<Throwable> failures) {
         this(replica, log, outcomeNanosMax, failures, new CommitDelay(System::nanoTime));
     }
 
     WriteScheduler(
-            SqlReplica replica,
+            WritableReplica replica,
             CommitGroupLog log,
             long outcomeNanosMax,
             Consumer<Throwable> failures,

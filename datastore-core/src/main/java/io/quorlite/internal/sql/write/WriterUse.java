@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class WriterUse {
     private static final long INTERRUPT_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final SqlReplica replica;
+    private final WritableReplica replica;
     private final ReentrantLock lock;
     private final Consumer<Throwable> failures;
     private final Condition ended;
@@ -30,7 +30,7 @@ final class WriterUse {
      *
      * @param failures called if a rollback fails, which leaves the connection's state unknown
      */
-    WriterUse(SqlReplica replica, ReentrantLock lock, Consumer<Throwable> failures) {
+    WriterUse(WritableReplica replica, ReentrantLock lock, Consumer<Throwable> failures) {
         this.replica = replica;
         this.lock = lock;
         this.failures = failures;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.internal.raft.memory.MemoryGroup;
-import io.quorlite.internal.sql.session.SqlSession;
+import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.internal.sql.storage.InMemoryMember;
 import io.quorlite.jdbc.session.Page;
 import io.quorlite.jdbc.session.Request;
@@ -44,7 +44,7 @@ class SessionMemoryTest {
     void open() throws Exception {
         MemoryGroup group = new MemoryGroup(List.of(new Member(1, "m1", new PeerAddress("127.0.0.1", 0), false)));
         member = new InMemoryMember(group, 1, directory.resolve("1.db"));
-        try (SqlSession session = member.session()) {
+        try (TransactionRunner session = member.session()) {
             InMemoryMember.awaitLeading(session);
         }
         member.limitSessions(memory);

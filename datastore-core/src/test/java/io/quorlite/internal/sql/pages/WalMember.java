@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class WalMember implements AutoCloseable {
     final Path file;
     final Connection writer;
-    final ReplicatedFile pages;
+    final PageStore pages;
     volatile CommitGroupPosition position = CommitGroupPosition.START;
 
     WalMember(Path file) throws IOException, SQLException {
@@ -26,7 +26,7 @@ final class WalMember implements AutoCloseable {
         // cache makes
         // transactions
         // spill
-        this.pages = ReplicatedFile.open(file, new PageChecksums());
+        this.pages = PageStore.open(file, new PageChecksums());
     }
 
     static Connection connect(Path file) throws SQLException {

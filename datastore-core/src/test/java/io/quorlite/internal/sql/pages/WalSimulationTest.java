@@ -66,8 +66,8 @@ class WalSimulationTest {
         "WalWriter, add, WalIndex, add, ''",
         "WalIndex, add, WalIndex, firstSlot, ''",
         "PageUpdate, commit, DatabaseHeader, stamp, CommitGroupPosition",
-        "ReplicatedFile, capture, WalIndex, publish, snapshot",
-        "ReplicatedFile, hideSqliteCommits, WalIndex, backfilled, SQLite restarted the WAL"
+        "PageStore, capture, WalIndex, publish, snapshot",
+        "PageStore, hideSqliteCommits, WalIndex, backfilled, SQLite restarted the WAL"
     })
     void simulationCatchesMissingCall(String type, String method, String calledType, String called, String symptom)
             throws Exception {

@@ -46,7 +46,8 @@ class ForwardedReadLevelTest {
 
     @Test
     void upgradesSessionReadLevelToLinearizableWhenForwarding() throws SessionException {
-        try (MemberSession session = new MemberSession(session(here), () -> session(there), () -> false, () -> false)) {
+        try (RoutingSession session =
+                new RoutingSession(session(here), () -> session(there), () -> false, () -> false)) {
             session.execute(Request.of("SELECT 1").in(SESSION));
             assertThat(here).containsExactly(ReadLevel.SESSION);
             session.begin(SESSION);
@@ -59,8 +60,8 @@ class ForwardedReadLevelTest {
     @Test
     void finishesAnUploadWhereItBeganAfterThisMemberBecomesTheLeader() throws SessionException {
         AtomicBoolean leading = new AtomicBoolean();
-        try (MemberSession session =
-                new MemberSession(session(here), () -> session(there), leading::get, () -> false)) {
+        try (RoutingSession session =
+                new RoutingSession(session(here), () -> session(there), leading::get, () -> false)) {
             session.execute(Request.of(ImportStatements.APPEND));
             leading.set(true);
             session.execute(Request.of(ImportStatements.APPEND));
@@ -74,7 +75,8 @@ class ForwardedReadLevelTest {
 
     @Test
     void keepsStaleReadLevelWhenForwarding() throws SessionException {
-        try (MemberSession session = new MemberSession(session(here), () -> session(there), () -> false, () -> false)) {
+        try (RoutingSession session =
+                new RoutingSession(session(here), () -> session(there), () -> false, () -> false)) {
             session.begin(Transaction.DEFERRED.reads(ReadLevel.STALE));
             assertThat(there).containsExactly(ReadLevel.STALE);
         }

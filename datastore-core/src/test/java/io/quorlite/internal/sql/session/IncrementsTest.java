@@ -96,26 +96,26 @@ class IncrementsTest {
         }
     }
 
-    private static void increment(SqlSession session, long counter) throws SqlFailure {
+    private static void increment(TransactionRunner session, long counter) throws SqlFailure {
         session.begin(false);
-        long n = Long.parseLong(SqlSessionTest.run(session, "SELECT n FROM counter WHERE id = ?", counter));
+        long n = Long.parseLong(TransactionRunnerTest.run(session, "SELECT n FROM counter WHERE id = ?", counter));
         LockSupport.parkNanos(50_000);
-        SqlSessionTest.run(session, "UPDATE counter SET n = ? WHERE id = ?", n + 1, counter);
+        TransactionRunnerTest.run(session, "UPDATE counter SET n = ? WHERE id = ?", n + 1, counter);
         session.commit();
     }
 
     private interface Attempt {
-        void on(SqlSession session) throws SqlFailure;
+        void on(TransactionRunner session) throws SqlFailure;
     }
 
     private void retry(String sql) throws SqlFailure {
-        retry(session -> SqlSessionTest.run(session, sql));
+        retry(session -> TransactionRunnerTest.run(session, sql));
     }
 
     /** Retries an attempt on each member in turn, until it succeeds on the leader. */
     private void retry(Attempt attempt) throws SqlFailure {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            try (SqlSession session = members.get(i % members.size()).session()) {
+            try (TransactionRunner session = members.get(i % members.size()).session()) {
                 attempt.on(session);
                 return;
             } catch (SqlFailure e) {

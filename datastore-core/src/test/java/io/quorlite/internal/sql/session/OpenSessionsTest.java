@@ -31,9 +31,9 @@ class OpenSessionsTest {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         Queue<Runnable> tasks = new ArrayDeque<>();
         try (InMemoryMember member = new InMemoryMember(group, 1, directory.resolve("1.db"));
-                SqlSession session = member.session();
+                TransactionRunner session = member.session();
                 OpenSessions sessions = new OpenSessions(tasks::add, InMemoryMember::fail);
-                ClientSession client = ClientSession.open(barrier -> session, () -> {}, timer, sessions)) {
+                LocalSession client = LocalSession.open(barrier -> session, () -> {}, timer, sessions)) {
             sessions.expireIdle(0);
             assertThat(tasks).as("nothing to end").isEmpty();
 

@@ -119,7 +119,7 @@ class ReportedOutcomesTest {
         for (int i = 0; i < TRANSACTIONS; i++) {
             String name = client + "-" + i;
             Outcome outcome = Outcome.UNDONE;
-            try (SqlSession session = members.get(leader).session()) {
+            try (TransactionRunner session = members.get(leader).session()) {
                 outcome = write(session, name, random);
             } catch (SqlFailure e) {
                 outcome = e.kind() == SqlFailure.Kind.OUTCOME_UNKNOWN ? Outcome.UNKNOWN : Outcome.UNDONE;
@@ -128,17 +128,17 @@ class ReportedOutcomesTest {
         }
     }
 
-    private Outcome write(SqlSession session, String name, Random random) throws SqlFailure {
+    private Outcome write(TransactionRunner session, String name, Random random) throws SqlFailure {
         Future<?> cancel = random.nextInt(3) == 0
                 ? timer.schedule(session::cancel, random.nextInt(100), TimeUnit.MILLISECONDS)
                 : null;
         session.begin(random.nextInt(4) == 0);
         for (int row = 0; row < ROWS; row++) {
-            SqlSessionTest.run(session, "INSERT INTO t(name) VALUES (?)", name);
+            TransactionRunnerTest.run(session, "INSERT INTO t(name) VALUES (?)", name);
             switch (random.nextInt(15)) {
-                case 0 -> SqlSessionTest.run(session, COSTLY);
-                case 1 -> SqlSessionTest.run(session, "PRAGMA defer_foreign_keys = ON");
-                case 2, 3 -> SqlSessionTest.run(session, "SELECT count(*) FROM t WHERE name = ?", name);
+                case 0 -> TransactionRunnerTest.run(session, COSTLY);
+                case 1 -> TransactionRunnerTest.run(session, "PRAGMA defer_foreign_keys = ON");
+                case 2, 3 -> TransactionRunnerTest.run(session, "SELECT count(*) FROM t WHERE name = ?", name);
                 case 4, 5 -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(20)));
                 default -> {}
             }
@@ -155,11 +155,11 @@ class ReportedOutcomesTest {
     }
 
     private void writeOnLeader(String sql) throws SqlFailure {
-        try (SqlSession session = members.get(leader).session()) {
+        try (TransactionRunner session = members.get(leader).session()) {
             while (true) {
                 InMemoryMember.awaitLeading(session);
                 try {
-                    SqlSessionTest.run(session, sql);
+                    TransactionRunnerTest.run(session, sql);
                     return;
                 } catch (SqlFailure e) {
                     if (e.kind() != SqlFailure.Kind.CONFLICT) { // a conflict means that another election intervened
@@ -171,7 +171,7 @@ class ReportedOutcomesTest {
     }
 
     private static List<String> rows(InMemoryMember member) throws SqlFailure {
-        try (SqlSession session = member.session()) {
+        try (TransactionRunner session = member.session()) {
             SqlRows rows = session.execute("SELECT name FROM t ORDER BY id", List.of(List.of()))
                     .get(0)
                     .rows();

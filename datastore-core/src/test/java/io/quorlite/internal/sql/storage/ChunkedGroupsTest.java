@@ -8,11 +8,11 @@ import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.function.SqlExtensions;
-import io.quorlite.internal.sql.session.SqlSession;
-import io.quorlite.internal.sql.session.SqlSessionTest;
+import io.quorlite.internal.sql.session.TransactionRunner;
+import io.quorlite.internal.sql.session.TransactionRunnerTest;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.sql.write.Replicas;
-import io.quorlite.internal.sql.write.SqlReplica;
+import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class ChunkedGroupsTest {
         }
     };
 
-    private SqlReplica leader;
+    private WritableReplica leader;
     private SqlDatabases follower;
     private List<SqlEntry> chunks;
     private long index;
@@ -214,8 +214,8 @@ class ChunkedGroupsTest {
     }
 
     private String length() throws SqlFailure {
-        try (SqlSession session = database().session(() -> {})) {
-            return SqlSessionTest.run(session, "SELECT length(b) FROM t");
+        try (TransactionRunner session = database().session(() -> {})) {
+            return TransactionRunnerTest.run(session, "SELECT length(b) FROM t");
         }
     }
 }

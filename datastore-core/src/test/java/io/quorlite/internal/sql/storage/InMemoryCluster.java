@@ -1,7 +1,7 @@
 package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.raft.memory.MemoryGroup;
-import io.quorlite.internal.sql.session.SqlSession;
+import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
@@ -29,7 +29,7 @@ final class InMemoryCluster implements AutoCloseable {
         for (long id = 1; id <= 3; id++) {
             members.add(new InMemoryMember(group, id, directory.resolve(id + ".db")));
         }
-        try (SqlSession first = members.get(0).session()) {
+        try (TransactionRunner first = members.get(0).session()) {
             InMemoryMember.awaitLeading(first);
         }
     }

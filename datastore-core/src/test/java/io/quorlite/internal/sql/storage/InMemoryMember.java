@@ -9,7 +9,7 @@ import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
-import io.quorlite.internal.sql.session.SqlSession;
+import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.jdbc.session.Session;
@@ -71,7 +71,7 @@ public final class InMemoryMember implements Replica, AutoCloseable {
         database.sessions().setMemory(memory);
     }
 
-    public SqlSession session() {
+    public TransactionRunner session() {
         return database.session(this::awaitApplied);
     }
 
@@ -95,7 +95,7 @@ public final class InMemoryMember implements Replica, AutoCloseable {
     }
 
     /** Waits until the session's member accepts writes. */
-    public static void awaitLeading(SqlSession session) throws SqlFailure {
+    public static void awaitLeading(TransactionRunner session) throws SqlFailure {
         while (true) {
             try {
                 session.begin(true);

@@ -11,15 +11,15 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.legacy.CommitGroupTable;
 import io.quorlite.internal.sql.pages.WalCheckpoints;
-import io.quorlite.internal.sql.session.SqlSession;
-import io.quorlite.internal.sql.session.SqlSessionTest;
+import io.quorlite.internal.sql.session.TransactionRunner;
+import io.quorlite.internal.sql.session.TransactionRunnerTest;
 import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.statement.TableDump;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.sql.write.CommitGroupLog;
 import io.quorlite.internal.sql.write.Replicas;
-import io.quorlite.internal.sql.write.SqlReplica;
+import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.jdbc.session.Request;
@@ -75,7 +75,7 @@ class SqlDatabaseTest {
     private SqlDatabase database;
 
     @SuppressWarnings("NullAway.Init") // set by lead()
-    private SqlSession session;
+    private TransactionRunner session;
 
     @BeforeEach
     void open() throws Exception {
@@ -167,7 +167,7 @@ class SqlDatabaseTest {
                     Files.createDirectory(directory.resolve("crash-" + kept)).resolve("leader.db");
             Files.write(crashed, durable);
             Files.write(DatabaseFiles.sibling(crashed, "-wal"), Arrays.copyOf(wal, kept));
-            try (SqlReplica after = Replicas.open(crashed)) {
+            try (WritableReplica after = Replicas.open(crashed)) {
                 assertThat(after.position().appliedIndex()).isBetween(21L, 26L);
                 for (int i = 1; i <= log.size(); i++) {
                     Replicas.apply(after, List.of(log.get(i - 1)), i); // replay the log from its start
@@ -190,10 +190,10 @@ class SqlDatabaseTest {
                 apply(follower, index);
             }
             follower.awaitApplied(log.size());
-            SqlSession reading = follower.session(() -> {});
+            TransactionRunner reading = follower.session(() -> {});
             String all = "SELECT group_concat(a || b) FROM t";
-            assertThat(SqlSessionTest.run(reading, all)).isEqualTo(SqlSessionTest.run(session, all));
-            assertThatThrownBy(() -> SqlSessionTest.run(reading, "DELETE FROM t"))
+            assertThat(TransactionRunnerTest.run(reading, all)).isEqualTo(TransactionRunnerTest.run(session, all));
+            assertThatThrownBy(() -> TransactionRunnerTest.run(reading, "DELETE FROM t"))
                     .hasMessage("the leader changed; retry the transaction");
         }
     }
@@ -206,11 +206,11 @@ class SqlDatabaseTest {
         database.copyTo(copy);
         SqlDatabase used = open("used.db", (round, term, lost) -> {});
         used.leadershipGained(1);
-        SqlSession writing = used.session(() -> {});
+        TransactionRunner writing = used.session(() -> {});
         InMemoryMember.awaitLeading(writing);
         writing.begin(true);
-        SqlSession reading = used.session(() -> {});
-        Thread endless = new Thread(() -> assertThatThrownBy(() -> SqlSessionTest.run(
+        TransactionRunner reading = used.session(() -> {});
+        Thread endless = new Thread(() -> assertThatThrownBy(() -> TransactionRunnerTest.run(
                         reading,
                         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"))
                 .isInstanceOf(SqlFailure.class));
@@ -219,12 +219,12 @@ class SqlDatabaseTest {
         used.close();
         endless.join();
         DatabaseFiles.replace(copy, directory.resolve("used.db"));
-        assertThatThrownBy(() -> SqlSessionTest.run(writing, "SELECT 1"))
+        assertThatThrownBy(() -> TransactionRunnerTest.run(writing, "SELECT 1"))
                 .hasMessage("the database was closed on this member");
-        assertThatThrownBy(() -> SqlSessionTest.run(reading, "SELECT 1"))
+        assertThatThrownBy(() -> TransactionRunnerTest.run(reading, "SELECT 1"))
                 .hasMessage("the database was closed on this member");
         try (SqlDatabase replaced = open("used.db", (round, term, lost) -> {})) {
-            assertThat(SqlSessionTest.run(replaced.session(() -> {}), "SELECT b FROM t"))
+            assertThat(TransactionRunnerTest.run(replaced.session(() -> {}), "SELECT b FROM t"))
                     .isEqualTo("all");
         }
     }
@@ -232,7 +232,7 @@ class SqlDatabaseTest {
     @Test
     void divergedReplicaStopsServing() throws Exception {
         replicateStatements();
-        try (SqlReplica other = Replicas.open(directory.resolve("other.db"))) {
+        try (WritableReplica other = Replicas.open(directory.resolve("other.db"))) {
             Replicas.apply(other, List.of(log.get(0)), 1);
             other.writer().run("INSERT INTO t(b) VALUES ('from nowhere')", List.of(), RowSink.DISCARD);
         }
@@ -394,7 +394,7 @@ class SqlDatabaseTest {
     @Test
     void replicaWithDifferentBaseHashStopsServing() throws Exception {
         replicateStatements();
-        try (SqlReplica other = Replicas.open(directory.resolve("past.db"))) {
+        try (WritableReplica other = Replicas.open(directory.resolve("past.db"))) {
             Replicas.apply(other, List.of(log.get(0)), 1);
             CommitGroupPosition had = other.position();
             other.writer().begin();
@@ -416,14 +416,14 @@ class SqlDatabaseTest {
     void statementTimeoutCancelsStatementAndKeepsTransaction() throws Exception {
         try (SqlDatabase strict = open("strict.db", (round, term, lost) -> lost.run(), 1)) {
             strict.leadershipGained(1);
-            SqlSession client = strict.session(() -> {});
+            TransactionRunner client = strict.session(() -> {});
             InMemoryMember.awaitLeading(client);
             client.begin(true);
-            assertThatThrownBy(() -> SqlSessionTest.run(
+            assertThatThrownBy(() -> TransactionRunnerTest.run(
                             client,
                             "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"))
                     .hasMessage("the statement was cancelled or timed out");
-            assertThat(SqlSessionTest.run(client, "SELECT 5")).isEqualTo("5");
+            assertThat(TransactionRunnerTest.run(client, "SELECT 5")).isEqualTo("5");
             client.rollback();
         }
     }
@@ -433,7 +433,7 @@ class SqlDatabaseTest {
     void largeSortUsesTempFilesInDatabaseDirectory() throws Exception {
         Path files = Path.of("/proc/self/fd");
         assumeTrue(Files.isDirectory(files) && System.getenv("SQLITE_TMPDIR") == null);
-        try (SqlReplica replica = Replicas.open(directory.resolve("large.db"));
+        try (WritableReplica replica = Replicas.open(directory.resolve("large.db"));
                 Statement statement = replica.writer().connection().createStatement();
                 ResultSet sorted = statement.executeQuery(
                         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 200000)"
@@ -535,6 +535,6 @@ class SqlDatabaseTest {
     }
 
     private void run(String sql) throws SqlFailure {
-        SqlSessionTest.run(session, sql);
+        TransactionRunnerTest.run(session, sql);
     }
 }

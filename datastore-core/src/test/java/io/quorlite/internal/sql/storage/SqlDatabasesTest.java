@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqlFailure;
-import io.quorlite.internal.sql.session.SqlSession;
-import io.quorlite.internal.sql.session.SqlSessionTest;
+import io.quorlite.internal.sql.session.TransactionRunner;
+import io.quorlite.internal.sql.session.TransactionRunnerTest;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.testing.RealTime;
@@ -390,7 +390,7 @@ class SqlDatabasesTest {
                 (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, tasks::add, InMemoryMember::fail);
         try (SqlDatabases dropping = new SqlDatabases(home, surroundings)) {
             dropping.reconcile(Set.of(1L, 2L));
-            SqlSession session = Objects.requireNonNull(dropping.get(1)).session(() -> {});
+            TransactionRunner session = Objects.requireNonNull(dropping.get(1)).session(() -> {});
             assertThat(home.resolve("1.db")).exists();
 
             dropping.reconcile(Set.of(2L));
@@ -398,7 +398,7 @@ class SqlDatabasesTest {
             assertThat(home.resolve("1.db")).exists();
             tasks.forEach(Runnable::run);
             assertThat(home).isEmptyDirectory();
-            assertThatThrownBy(() -> SqlSessionTest.run(session, "SELECT 1"))
+            assertThatThrownBy(() -> TransactionRunnerTest.run(session, "SELECT 1"))
                     .hasMessage("the database was closed on this member");
         }
     }
@@ -411,11 +411,11 @@ class SqlDatabasesTest {
     }
 
     private SqlEntry write(long id, String sql) throws Exception {
-        SqlSession session = session(id);
+        TransactionRunner session = session(id);
         InMemoryMember.awaitLeading(session);
         Thread client = new Thread(() -> {
             try {
-                SqlSessionTest.run(session, sql);
+                TransactionRunnerTest.run(session, sql);
             } catch (SqlFailure e) {
                 throw new AssertionError(e);
             }
@@ -429,10 +429,10 @@ class SqlDatabasesTest {
     }
 
     private String read(long id) throws SqlFailure {
-        return SqlSessionTest.run(session(id), "SELECT * FROM t");
+        return TransactionRunnerTest.run(session(id), "SELECT * FROM t");
     }
 
-    private SqlSession session(long id) {
+    private TransactionRunner session(long id) {
         return Objects.requireNonNull(databases.get(id)).session(() -> {});
     }
 }

@@ -9,7 +9,7 @@ import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.internal.sql.statement.TableDump;
 import io.quorlite.internal.sql.write.Replicas;
-import io.quorlite.internal.sql.write.SqlReplica;
+import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.Throttle;
@@ -36,7 +36,7 @@ class SqlFileTest {
     @BeforeEach
     void copy() throws Exception {
         copy = directory.resolve("copy");
-        try (SqlReplica replica = Replicas.open(directory.resolve("1.db"))) {
+        try (WritableReplica replica = Replicas.open(directory.resolve("1.db"))) {
             SqlWriter writer = replica.writer();
             writer.begin();
             run(writer, "CREATE TABLE t(a INTEGER PRIMARY KEY, b CHECK (length(uuid()) > 9), c AS (date(b)) NOT NULL)");
@@ -77,7 +77,7 @@ class SqlFileTest {
 
         assertThat(Files.size(copy)).isEqualTo(DatabaseCopies.length(copy)).isLessThan(length / 2);
         assertThat(SqlFile.verify(copy, Throttle.none())).isEqualTo(5);
-        try (SqlReplica replica = Replicas.open(copy)) {
+        try (WritableReplica replica = Replicas.open(copy)) {
             assertThat(replica.position()).isEqualTo(new CommitGroupPosition(5, 77, 0, 0));
             assertThat(TableDump.rows(replica.writer(), "SELECT b, c, (SELECT count(*) FROM numbers) FROM t"))
                     .containsExactly("2026-12-23|2026-12-23|100");
@@ -116,7 +116,7 @@ class SqlFileTest {
     /** SQLite's own checks cannot detect a changed value. */
     @Test
     void verifyChecksEveryByteOfPageReplicatedFileUntilItIsDetached() throws Exception {
-        try (SqlReplica replica = Replicas.open(copy)) {
+        try (WritableReplica replica = Replicas.open(copy)) {
             Replicas.apply(replica, Replicas.build(replica, 1, "INSERT INTO numbers VALUES ('intact')"), 10);
         }
         assertThat(SqlFile.verify(copy, Throttle.none())).isEqualTo(6);

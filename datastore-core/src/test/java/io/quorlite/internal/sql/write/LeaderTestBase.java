@@ -57,7 +57,7 @@ abstract class LeaderTestBase {
     final ExecutorService clients = Executors.newCachedThreadPool();
 
     @SuppressWarnings("NullAway.Init") // set by start()
-    SqlReplica replica;
+    WritableReplica replica;
 
     @SuppressWarnings("NullAway.Init") // set by lead()
     WriteScheduler scheduler;
@@ -152,7 +152,7 @@ abstract class LeaderTestBase {
 
     /** Asserts that a follower that applies the committed groups ends up with the same data. */
     void assertFollowerMatches() throws Exception {
-        try (SqlReplica other = follower("follower.db")) {
+        try (WritableReplica other = follower("follower.db")) {
             assertThat(other.position().sequence()).isEqualTo(replica.position().sequence());
             assertThat(TableDump.of(other.writer())).isEqualTo(TableDump.of(replica.writer()));
         }
@@ -233,15 +233,15 @@ abstract class LeaderTestBase {
     }
 
     /** Opens another member's replica, and applies the committed groups to it. */
-    private SqlReplica follower(String file) throws Exception {
-        SqlReplica other = Replicas.open(directory.resolve(file));
+    private WritableReplica follower(String file) throws Exception {
+        WritableReplica other = Replicas.open(directory.resolve(file));
         committed.forEach(group -> Replicas.apply(other, group, other.position().appliedIndex() + 1));
         return other;
     }
 
     /** Returns a commit group from another leader, built on the committed state. */
     List<SqlEntry> foreignCommitGroup(String sql) throws Exception {
-        try (SqlReplica other = follower("other.db")) {
+        try (WritableReplica other = follower("other.db")) {
             return Replicas.build(other, 77, sql);
         }
     }

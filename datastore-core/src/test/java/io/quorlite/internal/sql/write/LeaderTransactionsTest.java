@@ -9,7 +9,7 @@ import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqlFailure.Kind;
 import io.quorlite.internal.sql.common.WriteRejection;
-import io.quorlite.internal.sql.session.SqlSession;
+import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.internal.sql.statement.SqlReaders;
 import io.quorlite.internal.sql.storage.InMemoryMember;
 import io.quorlite.jdbc.session.Description;
@@ -308,7 +308,7 @@ class LeaderTransactionsTest extends LeaderTestBase {
     @Test
     void transactionStartingWithWriteSkipsReadBarrier() throws Exception {
         try (SqlReaders readers = replica.newReaders();
-                SqlSession session = session(readers, () -> {
+                TransactionRunner session = session(readers, () -> {
                     throw new AssertionError("asked for a state to read");
                 })) {
             session.execute("BEGIN", List.of(List.of()));
@@ -318,8 +318,8 @@ class LeaderTransactionsTest extends LeaderTestBase {
         assertThat(rows("SELECT b FROM t")).containsExactly("1");
     }
 
-    private SqlSession session(SqlReaders readers, ReadBarrier barrier) {
-        return new SqlSession(readers, transactions, barrier, () -> 0, () -> 7);
+    private TransactionRunner session(SqlReaders readers, ReadBarrier barrier) {
+        return new TransactionRunner(readers, transactions, barrier, () -> 0, () -> 7);
     }
 
     /** A transaction with changes learns of a new leader from the log. One without changes needs a read barrier. */
@@ -334,7 +334,7 @@ class LeaderTransactionsTest extends LeaderTestBase {
             }
         };
         try (SqlReaders readers = replica.newReaders();
-                SqlSession session = session(readers, barrier)) {
+                TransactionRunner session = session(readers, barrier)) {
             String[] statements = texts.split("; ");
             int last = statements.length - 1;
             for (int i = 0; i < last; i++) {
@@ -366,7 +366,7 @@ class LeaderTransactionsTest extends LeaderTestBase {
     void usesReadBarrierOnlyForTransactionsWithoutLogEntry() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         try (SqlReaders readers = replica.newReaders();
-                SqlSession session = session(readers, asked::incrementAndGet)) {
+                TransactionRunner session = session(readers, asked::incrementAndGet)) {
             session.begin(true);
             session.execute("SELECT count(*) FROM t", List.of(List.of()));
             session.commit();

@@ -21,29 +21,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Drives an {@link SqlReplica} without a scheduler or a log. A commit group is represented by the list of its log entries. */
+/** Drives an {@link WritableReplica} without a scheduler or a log. A commit group is represented by the list of its log entries. */
 public final class Replicas {
     static final long NOW = 1_790_000_000_000L;
 
     private Replicas() {}
 
     /** Opens a replica that replicates pages. */
-    public static SqlReplica open(Path file) throws IOException {
+    public static WritableReplica open(Path file) throws IOException {
         return open(file, () -> true);
     }
 
     /** Opens a replica that replicates statements until {@code replicatesPages} is true. */
-    public static SqlReplica open(Path file, BooleanSupplier replicatesPages) throws IOException {
+    public static WritableReplica open(Path file, BooleanSupplier replicatesPages) throws IOException {
         return open(file, replicatesPages, ApplySpace.UNLIMITED);
     }
 
-    static SqlReplica open(Path file, BooleanSupplier replicatesPages, ApplySpace space) throws IOException {
+    static WritableReplica open(Path file, BooleanSupplier replicatesPages, ApplySpace space) throws IOException {
         ReplicaSettings settings = new ReplicaSettings(
                 replicatesPages, SqlExtensions.NONE, TimeUnit.SECONDS.toNanos(30), new SqlQuota(List.of()), space);
-        return SqlReplica.open(file, 1, settings, new PageChecksums(), InMemoryMember.THREADS, InMemoryMember::fail);
+        return WritableReplica.open(
+                file, 1, settings, new PageChecksums(), InMemoryMember.THREADS, InMemoryMember::fail);
     }
 
-    static OpenCommitGroup begin(SqlReplica replica) throws SQLException {
+    static OpenCommitGroup begin(WritableReplica replica) throws SQLException {
         return replica.begin(NOW, false, new DedicatedConnection());
     }
 
@@ -52,7 +53,7 @@ public final class Replicas {
     }
 
     /** Builds and seals a commit group with one transaction. The seed is also the group's id. */
-    public static List<SqlEntry> build(SqlReplica replica, long seed, String... statements)
+    public static List<SqlEntry> build(WritableReplica replica, long seed, String... statements)
             throws IOException, SQLException, SqlFailure {
         OpenCommitGroup group = begin(replica);
         LeaderTransaction transaction = group.begin(transcript(seed));
@@ -64,7 +65,7 @@ public final class Replicas {
     }
 
     /** Seals the open commit group, and returns all its log entries. */
-    static List<SqlEntry> seal(SqlReplica replica) throws IOException, SQLException {
+    static List<SqlEntry> seal(WritableReplica replica) throws IOException, SQLException {
         SealedGroup sealed = replica.seal();
         List<SqlEntry> entries = new ArrayList<>();
         do {
@@ -74,7 +75,7 @@ public final class Replicas {
     }
 
     /** Applies a commit group unless the replica already has its sequence number. Returns the error of a rejected commit, or null. */
-    public static @Nullable SqliteError apply(SqlReplica replica, List<SqlEntry> group, long index) {
+    public static @Nullable SqliteError apply(WritableReplica replica, List<SqlEntry> group, long index) {
         return replica.follows(last(group))
                 ? replica.applyCommitted(last(group), earlierChunks(group), index, 1)
                 : null;
@@ -90,7 +91,7 @@ public final class Replicas {
     }
 
     /** Returns the bytes of the committed database, using a temporary file in {@code directory}. */
-    static byte[] bytes(SqlReplica replica, Path directory) throws IOException {
+    static byte[] bytes(WritableReplica replica, Path directory) throws IOException {
         Path copy = directory.resolve("bytes");
         replica.copyTo(copy);
         try {

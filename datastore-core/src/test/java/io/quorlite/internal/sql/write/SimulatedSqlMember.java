@@ -45,7 +45,7 @@ final class SimulatedSqlMember implements Replica {
     private final StatementGenerator statements;
     private final ArrayDeque<Runnable> mailbox = new ArrayDeque<>();
     private final Map<ApplyResult, Integer> applyResults = new EnumMap<>(ApplyResult.class);
-    private SqlReplica replica;
+    private WritableReplica replica;
     private MemoryReplication log;
     private List<SqlEntry> proposed = List.of(); // its commit group, until the log has decided
     private SessionState memory = new SessionState(0, 0);
@@ -68,7 +68,7 @@ final class SimulatedSqlMember implements Replica {
         return id;
     }
 
-    SqlReplica replica() {
+    WritableReplica replica() {
         return replica;
     }
 

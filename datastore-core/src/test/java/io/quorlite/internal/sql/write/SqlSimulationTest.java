@@ -68,7 +68,7 @@ class SqlSimulationTest {
                     .as("seed %d, member %d", seed, member.id())
                     .isEqualTo(bytes);
         }
-        assertThat(home).as("seed %d", seed).isDirectoryNotContaining("glob:**" + SqlReplica.DIVERGED_SUFFIX);
+        assertThat(home).as("seed %d", seed).isDirectoryNotContaining("glob:**" + WritableReplica.DIVERGED_SUFFIX);
         simulation.close();
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A client's SQL session on any member. On the leader, everything runs locally. On a follower, reads outside a
  * read-write transaction run locally, and all else is forwarded to a session on the leader, which is opened on demand.
  */
-final class MemberSession implements Session {
+final class RoutingSession implements Session {
     private final Session local;
     private final Supplier<Session> leaders;
     private final BooleanSupplier leading;
@@ -49,7 +49,7 @@ final class MemberSession implements Session {
      * @param leading whether this member is the leader
      * @param databaseClosed whether this member has closed the database, which is permanent
      */
-    MemberSession(Session local, Supplier<Session> leaders, BooleanSupplier leading, BooleanSupplier databaseClosed) {
+    RoutingSession(Session local, Supplier<Session> leaders, BooleanSupplier leading, BooleanSupplier databaseClosed) {
         this.local = local;
         this.leaders = leaders;
         this.leading = leading;
@@ -139,7 +139,7 @@ final class MemberSession implements Session {
         return target == local
                 ? results
                 : new Results(
-                        results.all().stream().map(MemberSession::mapCursors).toList());
+                        results.all().stream().map(RoutingSession::mapCursors).toList());
     }
 
     private static Result mapCursors(Result result) {

@@ -29,13 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 @RealTime
 @SafetyVerdict
-public class SqlSessionTest {
+public class TransactionRunnerTest {
     @TempDir
     Path directory;
 
     private InMemoryMember member;
-    private SqlSession one;
-    private SqlSession two;
+    private TransactionRunner one;
+    private TransactionRunner two;
 
     @BeforeEach
     void open() throws Exception {
@@ -193,7 +193,7 @@ public class SqlSessionTest {
      * Runs a statement and returns its first row, with values separated by {@code |}, or an empty string if it has no
      * rows.
      */
-    public static String run(SqlSession session, String sql, Object... parameters) throws SqlFailure {
+    public static String run(TransactionRunner session, String sql, Object... parameters) throws SqlFailure {
         List<SqlValue> values = Arrays.stream(parameters).map(SqlValue::of).toList();
         SqlRows rows = session.execute(sql, List.of(values)).get(0).rows();
         return rows == null || rows.rows().isEmpty()

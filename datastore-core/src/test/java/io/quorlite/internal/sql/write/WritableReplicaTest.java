@@ -40,17 +40,17 @@ import org.sqlite.SQLiteConfig;
 /** Tests two replicas of a database: a leader, and a follower that applies its commit groups. */
 @RealTime
 @SafetyVerdict
-class SqlReplicaTest {
+class WritableReplicaTest {
     private static final long NOW = Replicas.NOW;
 
     @TempDir
     Path directory;
 
     @SuppressWarnings("NullAway.Init") // set by open()
-    private SqlReplica leader;
+    private WritableReplica leader;
 
     @SuppressWarnings("NullAway.Init") // set by open()
-    private SqlReplica follower;
+    private WritableReplica follower;
 
     private boolean replicatesPages;
     private long index;
@@ -63,7 +63,7 @@ class SqlReplicaTest {
         commit("CREATE TABLE t(a INTEGER PRIMARY KEY, b UNIQUE)", "INSERT INTO t(b) VALUES ('first')");
     }
 
-    private SqlReplica open(String file) throws IOException {
+    private WritableReplica open(String file) throws IOException {
         return Replicas.open(directory.resolve(file), () -> replicatesPages);
     }
 
@@ -380,7 +380,7 @@ class SqlReplicaTest {
         for (String suffix : List.of("", "-wal", "-shm")) {
             Files.copy(directory.resolve("leader.db" + suffix), directory.resolve(copy + suffix));
         }
-        try (SqlReplica recovered = open(copy)) {
+        try (WritableReplica recovered = open(copy)) {
             assertThat(recovered.position()).isEqualTo(leader.position());
             return TableDump.rows(recovered.writer(), "SELECT b FROM t");
         }

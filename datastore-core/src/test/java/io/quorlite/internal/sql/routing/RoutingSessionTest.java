@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @RealTime
 @SafetyVerdict
-class MemberSessionTest {
+class RoutingSessionTest {
     private static final int CLIENTS_EACH = 2;
     private static final int ENOUGH = 150;
 

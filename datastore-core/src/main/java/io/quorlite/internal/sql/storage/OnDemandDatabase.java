@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The file of an SQL database, which is opened on first use and closed when it is idle. The applied position, the page
  * checksums and the leader's term carry over from one opening to the next. Thread-safe.
  */
-final class ReplicaFile {
+final class OnDemandDatabase {
     private final Path path;
     private final long id;
     private final Environment environment;
@@ -47,7 +47,7 @@ final class ReplicaFile {
      * @param unused whether the database has no sessions and no entries to apply; called under this object's lock
      * @param onWalTooLarge called after a checkpoint if readers keep the WAL large
      */
-    ReplicaFile(
+    OnDemandDatabase(
             Path path,
             long id,
             Environment environment,

@@ -15,8 +15,8 @@ import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageCapture;
 import io.quorlite.internal.sql.pages.PageChecksums;
+import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.pages.PageUpdate;
-import io.quorlite.internal.sql.pages.ReplicatedFile;
 import io.quorlite.internal.sql.pages.WalCheckpoints;
 import io.quorlite.internal.sql.statement.FileLimit;
 import io.quorlite.internal.sql.statement.SqlReader;
@@ -49,11 +49,11 @@ import org.sqlite.SQLiteErrorCode;
  * The write side of an SQL database on this member. On the leader, it runs commit groups in SQLite and captures their changes. On every member, it applies the groups that the
  * Raft log has committed. Not thread-safe: only the holder of the write lock may use it.
  */
-public final class SqlReplica implements AutoCloseable {
+public final class WritableReplica implements AutoCloseable {
     /** The suffix of the copy that a member keeps of a database that had diverged from the leader's when it was converted to page replication. */
     public static final String DIVERGED_SUFFIX = ".diverged";
 
-    private static final Logger log = LoggerFactory.getLogger(SqlReplica.class);
+    private static final Logger log = LoggerFactory.getLogger(WritableReplica.class);
 
     /** Small page caches: there may be a thousand databases with several readers each, and the operating system caches the pages too. */
     private static final SqliteDatabase.Caches CACHES = new SqliteDatabase.Caches(4 << 10, 1 << 10);
@@ -68,7 +68,7 @@ public final class SqlReplica implements AutoCloseable {
     private final long id;
     private final ReplicaSettings settings;
     private final SqliteDatabase<SqlReader> database;
-    private final ReplicatedFile pages;
+    private final PageStore pages;
     private final WalCheckpoints checkpoints;
     private final WriterFlags flags = new WriterFlags();
     private final WriteConnections connections;
@@ -86,12 +86,12 @@ public final class SqlReplica implements AutoCloseable {
     private Runnable walTooLarge = () -> {};
     private Runnable abortOldReaders = () -> {};
 
-    private SqlReplica(
+    private WritableReplica(
             Path file,
             long id,
             ReplicaSettings settings,
             SqliteDatabase<SqlReader> database,
-            ReplicatedFile pages,
+            PageStore pages,
             Executor threads,
             Consumer<Throwable> failures)
             throws IOException, SQLException {
@@ -116,7 +116,7 @@ public final class SqlReplica implements AutoCloseable {
      * @param threads the executor for background syncs
      * @param failures called with an error from a background sync
      */
-    public static SqlReplica open(
+    public static WritableReplica open(
             Path file,
             long id,
             ReplicaSettings settings,
@@ -125,11 +125,11 @@ public final class SqlReplica implements AutoCloseable {
             Consumer<Throwable> failures)
             throws IOException {
         SqliteDatabase<SqlReader> database = SqliteDatabase.open(file, new SqlTables(settings.extensions()), 0, CACHES);
-        ReplicatedFile pages = null;
+        PageStore pages = null;
         boolean opened = false;
         try {
-            pages = ReplicatedFile.open(file, checksums);
-            SqlReplica replica = new SqlReplica(file, id, settings, database, pages, threads, failures);
+            pages = PageStore.open(file, checksums);
+            WritableReplica replica = new WritableReplica(file, id, settings, database, pages, threads, failures);
             opened = true;
             return replica;
         } catch (SQLException e) {

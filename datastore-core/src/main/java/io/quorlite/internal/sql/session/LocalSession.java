@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The JDBC driver's session with a database on this member. A lock admits one operation at a time: a client's call, the
  * idle timeout's cleanup, or {@link #close}, which cancels a running call.
  */
-public final class ClientSession implements Session {
+public final class LocalSession implements Session {
     private static final Set<String> CONTROL = Set.of("BEGIN", "COMMIT", "END", "ROLLBACK");
 
     /**
@@ -48,7 +48,7 @@ public final class ClientSession implements Session {
             "the read was aborted, because it kept the database's WAL above its limit"
                     + " while other clients wrote; retry it, and read faster or in smaller parts";
 
-    private final SqlSession session;
+    private final TransactionRunner session;
     private final ReadBarrier barrier;
     private final StatementTimeout timeout;
     private final OpenSessions all;
@@ -65,8 +65,8 @@ public final class ClientSession implements Session {
     private volatile boolean ended; // closed by the database
     private volatile boolean closed; // closed by the client
 
-    private ClientSession(
-            Function<ReadBarrier, SqlSession> sessions,
+    private LocalSession(
+            Function<ReadBarrier, TransactionRunner> sessions,
             ReadBarrier barrier,
             ScheduledExecutorService timer,
             OpenSessions openSessions) {
@@ -91,18 +91,18 @@ public final class ClientSession implements Session {
     /**
      * Opens a session and registers it in {@code openSessions}.
      *
-     * @param sessions creates the underlying {@link SqlSession}, given the read barrier that it should use
+     * @param sessions creates the underlying {@link TransactionRunner}, given the read barrier that it should use
      * @param barrier blocks a linearizable read until this member has applied the leader's commit index
      * @param timer schedules statement timeouts and idle checks
      * @param openSessions the registry that holds the session until it is closed
      */
-    public static ClientSession open(
-            Function<ReadBarrier, SqlSession> sessions,
+    public static LocalSession open(
+            Function<ReadBarrier, TransactionRunner> sessions,
             ReadBarrier barrier,
             ScheduledExecutorService timer,
             OpenSessions openSessions)
             throws SessionException {
-        ClientSession opened = new ClientSession(sessions, barrier, timer, openSessions);
+        LocalSession opened = new LocalSession(sessions, barrier, timer, openSessions);
         try {
             openSessions.add(opened, timer);
         } catch (SqlFailure closed) {

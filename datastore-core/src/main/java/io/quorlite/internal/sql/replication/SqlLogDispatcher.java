@@ -19,7 +19,7 @@ import java.io.UncheckedIOException;
  * <p>Used only by the apply thread, except for {@link #completeIndex}, {@link #awaitDone}, {@link #closing},
  * {@link #persist}, {@link #closeIdle}, {@link #retryCheckpoints} and {@link #stop}.
  */
-public final class SqlReplicas implements AutoCloseable {
+public final class SqlLogDispatcher implements AutoCloseable {
     private static final long CAUGHT_UP = Long.MAX_VALUE;
 
     private final StoreState state;
@@ -28,7 +28,7 @@ public final class SqlReplicas implements AutoCloseable {
     private volatile long complete = CAUGHT_UP;
     private boolean swept;
 
-    public SqlReplicas(StoreState state, SqlDatabases databases) {
+    public SqlLogDispatcher(StoreState state, SqlDatabases databases) {
         this.state = state;
         this.databases = databases;
     }

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @RealTime
 @SafetyVerdict
 @Full
-class ClientSessionTest extends SessionContract {
+class LocalSessionTest extends SessionContract {
     private static final String ENDLESS =
             "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
 
@@ -69,7 +69,7 @@ class ClientSessionTest extends SessionContract {
         MemoryGroup group = new MemoryGroup(List.of(new Member(1, "m1", new PeerAddress("127.0.0.1", 0), false)));
         InMemoryMember member = new InMemoryMember(group, 1, directory.resolve("1.db"));
         running = member;
-        try (SqlSession first = member.session()) {
+        try (TransactionRunner first = member.session()) {
             InMemoryMember.awaitLeading(first);
         }
         SessionSource opened = new SessionSource() {
@@ -399,7 +399,7 @@ class ClientSessionTest extends SessionContract {
     @ValueSource(strings = {"SELECT 1", "INSERT INTO t VALUES (1, 1)"})
     void idleTimeoutAbortsTransactionAndClosesCursors(String sql) throws SessionException {
         try (Session session = open()) {
-            ClientSession left = (ClientSession) session;
+            LocalSession left = (LocalSession) session;
             session.begin(Transaction.DEFERRED);
             one(session, sql);
             left.abortIfIdle(Long.MAX_VALUE);

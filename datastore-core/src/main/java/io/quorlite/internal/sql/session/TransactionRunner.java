@@ -29,7 +29,7 @@ import org.sqlite.SQLiteErrorCode;
  * earlier reads still give the same results. While the session has TEMP objects or changed settings, all its statements
  * run on a {@link DedicatedConnection}. One thread at a time may use a session, except for {@link #cancel}.
  */
-public final class SqlSession implements AutoCloseable {
+public final class TransactionRunner implements AutoCloseable {
     private final SessionReads reads;
     private final LeaderTransactions leader;
     private final ReadBarrier barrier;
@@ -58,7 +58,7 @@ public final class SqlSession implements AutoCloseable {
      * @param millis the wall clock
      * @param seeds supplies random seeds that do not repeat
      */
-    public SqlSession(
+    public TransactionRunner(
             SqlReaders readers,
             LeaderTransactions leader,
             ReadBarrier barrier,

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread at a time may write or checkpoint, through this class or through SQLite. Every reader must begin its transactions under {@link #readGate}.
  */
-public final class ReplicatedFile implements Closeable {
+public final class PageStore implements Closeable {
     private static final int COPY_BUFFER_BYTES = 1 << 20;
     private static final long COPY_SYNC_BYTES = 8 << 20;
 
@@ -60,7 +60,7 @@ public final class ReplicatedFile implements Closeable {
 
     private volatile boolean stopped;
 
-    private ReplicatedFile(PositionalFile database, PositionalFile wal, PositionalFile index, PageChecksums checksums)
+    private PageStore(PositionalFile database, PositionalFile wal, PositionalFile index, PageChecksums checksums)
             throws IOException {
         this.database = database;
         this.wal = wal;
@@ -74,13 +74,13 @@ public final class ReplicatedFile implements Closeable {
      *
      * @param checksums the page checksums from the last time that the file was open, or an empty table
      */
-    public static ReplicatedFile open(Path file, PageChecksums checksums) throws IOException {
+    public static PageStore open(Path file, PageChecksums checksums) throws IOException {
         List<PositionalFile> files = new ArrayList<>();
         try {
             files.add(PositionalFile.openForReading(file));
             files.add(PositionalFile.openForWriting(DatabaseFiles.sibling(file, "-wal")));
             files.add(PositionalFile.openForWriting(DatabaseFiles.sibling(file, "-shm")));
-            return new ReplicatedFile(files.get(0), files.get(1), files.get(2), checksums);
+            return new PageStore(files.get(0), files.get(1), files.get(2), checksums);
         } catch (IOException | RuntimeException e) {
             for (PositionalFile opened : files) {
                 opened.close();
