@@ -70,7 +70,7 @@ class ArchitectureTest {
             sql.function:      command sql.common
             sql.statement:     command sql.common sql.function storage.sqlite
             sql.pages:         sql.common storage.sqlite
-            sql.legacy:        command sql.common sql.function sql.statement storage.sqlite
+            sql.legacy:        command sql.common sql.function sql.pages sql.statement storage.sqlite
             sql.write:         command sql.common sql.function sql.legacy sql.pages sql.statement storage.sqlite
             sql.session:       command sql.common sql.statement sql.write storage.sqlite
             sql.storage:       command sql.common sql.function sql.legacy sql.pages sql.session sql.statement sql.write storage.sqlite

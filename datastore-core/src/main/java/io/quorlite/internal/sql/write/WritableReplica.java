@@ -9,14 +9,11 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.legacy.CommitGroupTable;
-import io.quorlite.internal.sql.legacy.ContentHash;
-import io.quorlite.internal.sql.legacy.StatementApplier;
+import io.quorlite.internal.sql.legacy.LegacyFormat;
 import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
-import io.quorlite.internal.sql.pages.PageCapture;
 import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.pages.PageStore;
-import io.quorlite.internal.sql.pages.PageUpdate;
 import io.quorlite.internal.sql.pages.WalCheckpoints;
 import io.quorlite.internal.sql.statement.FileLimit;
 import io.quorlite.internal.sql.statement.SqlReader;
@@ -28,7 +25,6 @@ import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.ReadConnection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,30 +32,19 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * The write side of an SQL database on this member. On the leader, it runs commit groups in SQLite and captures their changes. On every member, it applies the groups that the
- * Raft log has committed. Not thread-safe: only the holder of the write lock may use it.
+ * The write side of an SQL database on this member. It owns the file, its connections and its checkpoints. {@link GroupBuilder} builds the leader's commit groups, and
+ * {@link PageApplier} or {@link LegacyFormat} applies the groups that the Raft log has committed. Not thread-safe: only the holder of the write lock may use it.
  */
 public final class WritableReplica implements AutoCloseable {
-    /** The suffix of the copy that a member keeps of a database that had diverged from the leader's when it was converted to page replication. */
-    public static final String DIVERGED_SUFFIX = ".diverged";
-
-    private static final Logger log = LoggerFactory.getLogger(WritableReplica.class);
-
     /** Small page caches: there may be a thousand databases with several readers each, and the operating system caches the pages too. */
     private static final SqliteDatabase.Caches CACHES = new SqliteDatabase.Caches(4 << 10, 1 << 10);
-
-    /** The statement timeout in a cluster of version 0.2, where every member must execute each statement. */
-    private static final long REPLICATED_STATEMENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /** The number of times that a rebuilt database can be on the disk besides the original: as a file, in the Raft log, as staged chunks and in the WAL. */
     private static final int REBUILD_COPIES = 4;
@@ -72,16 +57,12 @@ public final class WritableReplica implements AutoCloseable {
     private final WalCheckpoints checkpoints;
     private final WriterFlags flags = new WriterFlags();
     private final WriteConnections connections;
-
-    private volatile CommitGroupPosition position;
-    private volatile long committedBytes;
-
-    /** Whether the database is replicated by pages, so that its file is identical on all members. */
-    private boolean converted;
+    private final CommittedState committed;
+    private final GroupBuilder builder;
+    private final PageApplier applier;
+    private final LegacyFormat legacy;
 
     private boolean checkpointDue;
-    private @Nullable OpenCommitGroup openGroup;
-    private @Nullable SealedGroup sealed;
     private LongConsumer sizeListener = bytes -> {};
     private Runnable walTooLarge = () -> {};
     private Runnable abortOldReaders = () -> {};
@@ -101,12 +82,16 @@ public final class WritableReplica implements AutoCloseable {
         this.database = database;
         this.pages = pages;
         CommitGroupPosition stamped = pages.position();
-        this.converted = stamped != null;
-        this.position = stamped != null ? stamped : CommitGroupTable.read(database.writer());
-        this.committedBytes = (long) pages.pageCount() * pages.pageBytes();
+        this.committed = new CommittedState(
+                stamped != null ? stamped : CommitGroupTable.read(database.writer()),
+                stamped != null,
+                (long) pages.pageCount() * pages.pageBytes());
         this.checkpoints = new WalCheckpoints(pages, database.writer(), threads, failures);
         SqlWriter.setTempDirectory(file, database.writer());
         this.connections = new WriteConnections(this::openWriter);
+        this.legacy = new LegacyFormat(file, id, pages, this::openWriter);
+        this.builder = new GroupBuilder(file, id, settings, pages, connections, committed, legacy);
+        this.applier = new PageApplier(pages, committed, legacy, settings.space(), flags);
     }
 
     /**
@@ -148,14 +133,14 @@ public final class WritableReplica implements AutoCloseable {
         SQLiteConnection connection = database.openAnotherWriter();
         try {
             SqlWriter writer = new SqlWriter(connection, settings.extensions(), flags);
-            writer.limitStatements(() -> format() == GroupFormat.STATEMENTS
-                    ? Math.min(REPLICATED_STATEMENT_NANOS_MAX, settings.statementNanosMax())
+            writer.limitStatements(() -> builder.format() == GroupFormat.STATEMENTS
+                    ? Math.min(LegacyFormat.STATEMENT_NANOS_MAX, settings.statementNanosMax())
                     : settings.statementNanosMax());
             writer.limitFile(new FileLimit(connection, settings.quota(), id, settings.space()));
             // Allow temporary files of twice the database's size beyond the normal limit. A write needs a statement
             // journal, and CREATE INDEX sorts its whole table; both
             // must work even when the quota is reached.
-            writer.limits().limitTempFiles(() -> settings.quota().tempBytesMax(settings.space()) + 2 * committedBytes);
+            writer.limits().limitTempFiles(() -> settings.quota().tempBytesMax(settings.space()) + 2 * committed.bytes());
             return writer;
         } catch (SQLException | RuntimeException e) {
             connection.close();
@@ -169,7 +154,7 @@ public final class WritableReplica implements AutoCloseable {
                 database,
                 () -> settings.quota().tempBytesMax(settings.space()),
                 pages.readGate(),
-                () -> position.sequence());
+                () -> position().sequence());
         abortOldReaders = readers::abortOld;
         return readers;
     }
@@ -183,12 +168,12 @@ public final class WritableReplica implements AutoCloseable {
     public void setListeners(LongConsumer size, Runnable onWalTooLarge) {
         sizeListener = size;
         walTooLarge = onWalTooLarge;
-        size.accept(committedBytes);
+        size.accept(committed.bytes());
     }
 
     /** Returns the last commit group that this database has applied. A group that this member is still building or has only proposed is not included. */
     public CommitGroupPosition position() {
-        return position;
+        return committed.position();
     }
 
     /** Returns the write connection of the open commit group, or the shared one if no group is open. May be called from any thread. */
@@ -206,45 +191,12 @@ public final class WritableReplica implements AutoCloseable {
 
     /** Returns the commit group that this member is building or has proposed, or null if there is none. */
     @Nullable OpenCommitGroup openGroup() {
-        return openGroup;
+        return builder.openGroup();
     }
 
-    private GroupFormat format() {
-        return converted
-                ? GroupFormat.CHANGED_PAGES
-                : settings.replicatesPages().getAsBoolean() ? GroupFormat.ALL_PAGES : GroupFormat.STATEMENTS;
-    }
-
-    /**
-     * Begins a commit group.
-     *
-     * @param foreignKeysOff whether foreign keys are not enforced in it
-     * @param session selects the write connection
-     */
+    /** Begins a commit group; see {@link GroupBuilder#begin}. */
     OpenCommitGroup begin(long timeMillis, boolean foreignKeysOff, DedicatedConnection session) throws SQLException {
-        if (openGroup != null) {
-            throw new IllegalStateException("a commit group is already open");
-        }
-        GroupFormat format = format();
-        try {
-            if (format == GroupFormat.STATEMENTS) {
-                pages.exposeSqliteCommits();
-            } else {
-                pages.hideSqliteCommits();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot prepare the WAL of " + file, e);
-        }
-        SqlWriter writer = connections.activate(session);
-        try {
-            OpenCommitGroup begun = new OpenCommitGroup(writer, id, position, format, timeMillis, foreignKeysOff);
-            openGroup = begun;
-            return begun;
-        } catch (SQLException e) {
-            writer.rollback();
-            connections.deactivate(true);
-            throw e;
-        }
+        return builder.begin(timeMillis, foreignKeysOff, session);
     }
 
     /** Returns the path at which a write may create a temporary database file. */
@@ -254,7 +206,7 @@ public final class WritableReplica implements AutoCloseable {
 
     /** Returns whether the disk has space to replicate a rebuilt copy of the whole database. */
     boolean hasSpaceToRebuild() {
-        return settings.space().freeBytes() / REBUILD_COPIES > committedBytes;
+        return settings.space().freeBytes() / REBUILD_COPIES > committed.bytes();
     }
 
     /** Returns the path at which to stage the upload with the given unique number. May be called from any thread. */
@@ -303,85 +255,25 @@ public final class WritableReplica implements AutoCloseable {
 
     /** Rolls back this member's uncommitted commit group, if there is one. */
     void undo() {
-        if (openGroup != null) {
-            boolean lost = sealed != null && sealed.isCommittedInSqlite();
-            writer().rollback();
-            try {
-                endGroup(lost);
+        try {
+            if (builder.rollback()) {
                 checkpoints.rolledBack();
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot truncate the WAL of " + file, e);
-            } catch (SQLException e) {
-                throw StorageException.of("discarding a commit group", e);
             }
-        }
-    }
-
-    private void endGroup(boolean lost) throws IOException, SQLException {
-        FileImage replacement = openGroup == null ? null : openGroup.replacement();
-        openGroup = null;
-        sealed = null;
-        try (replacement) {
-            connections.deactivate(lost);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot truncate the WAL of " + file, e);
+        } catch (SQLException e) {
+            throw StorageException.of("discarding a commit group", e);
         }
     }
 
     /** Closes this member's commit group to further transactions. Does no I/O. */
     SealedGroup seal() {
-        SealedGroup ended = new SealedGroup(
-                Objects.requireNonNull(openGroup, "no commit group is open"), this::capture, settings.space());
-        sealed = ended;
-        return ended;
-    }
-
-    private PageCapture capture(SealedGroup group) throws IOException, SQLException {
-        SqlWriter writer = writer();
-        CommitGroupPosition base = converted ? position : null;
-        group.base = converted ? position.hash() : committedContentHash();
-        FileImage replacement = group.group().replacement();
-        if (replacement != null) {
-            writer.rollback();
-            return pages.captureReplacement(replacement, base);
-        }
-        try {
-            return commitHidden(writer, base);
-        } catch (SQLException e) {
-            SqliteError error = SqliteError.of(e);
-            if (error.isMachineSpecific()) {
-                throw e;
-            }
-            // Replicate an empty group. Its commit proves that this member was still the leader, and so that the error
-            // is not based on stale data.
-            group.commitError = error;
-            writer.rollback();
-            writer.begin();
-            return commitHidden(writer, base);
-        }
-    }
-
-    private PageCapture commitHidden(SqlWriter writer, @Nullable CommitGroupPosition base)
-            throws IOException, SQLException {
-        if (!converted) {
-            LargeStack.run(() -> CommitGroupTable.drop(writer.connection()));
-            writer.schemaChanged();
-        }
-        return pages.capture(writer::commit, base);
-    }
-
-    /** Returns the {@link ContentHash} of the committed rows, or 0 if the database is new. */
-    private long committedContentHash() throws SQLException {
-        return position.sequence() == 0
-                ? 0
-                : LargeStack.call(() -> {
-                    try (SqlWriter reading = openWriter()) {
-                        return ContentHash.of(reading);
-                    }
-                });
+        return builder.seal();
     }
 
     /** Returns whether a commit group was built on this database's current state, and so takes effect. */
     boolean follows(SqlEntry last) {
-        return last.sequence() == position.sequence() + 1;
+        return last.sequence() == position().sequence() + 1;
     }
 
     /**
@@ -393,25 +285,33 @@ public final class WritableReplica implements AutoCloseable {
      * @throws ApplyPostponedException if the disk is full or the database is closing
      */
     @Nullable SqliteError applyCommitted(SqlEntry last, Chunks earlierChunks, long index, long term) {
-        SealedGroup own = sealed != null && sealed.awaits(last) ? sealed : null;
+        SealedGroup own = builder.proposedAs(last);
         if (own == null) {
             undo();
         }
         try {
             SqliteError error = own == null ? null : own.commitError;
-            if (last instanceof PageChunk chunk) {
-                applyPages(chunk, earlierChunks, own != null, index);
-            } else {
-                error = applyStatements((CommitGroup) last, own != null, index, term);
+            try {
+                if (last instanceof PageChunk chunk) {
+                    applier.apply(chunk, earlierChunks, own != null, index);
+                    if (Objects.requireNonNull(chunk.commit()).changesSchema()) {
+                        connections.shared().schemaChanged();
+                    }
+                } else {
+                    error = applyStatements((CommitGroup) last, own != null, index, term);
+                }
+            } catch (ApplyPostponedException e) {
+                checkpoints.rolledBack();
+                throw e;
             }
             if (own != null) {
-                endGroup(false);
+                builder.applied();
             }
             long bytes = (long) pages.pageCount() * pages.pageBytes();
             checkpointDue = checkpoints.committed()
-                    || bytes < committedBytes // only a checkpoint shrinks the file
+                    || bytes < committed.bytes() // only a checkpoint shrinks the file
                     || isCheckpointOverdue();
-            committedBytes = bytes;
+            committed.resized(bytes);
             sizeListener.accept(bytes);
             return error;
         } catch (IOException e) {
@@ -421,81 +321,12 @@ public final class WritableReplica implements AutoCloseable {
         }
     }
 
-    private void applyPages(PageChunk last, Chunks earlierChunks, boolean isOwn, long index)
-            throws IOException, SQLException {
-        PageChunk.Commit commit = Objects.requireNonNull(last.commit());
-        if (!commit.converts() && (!converted || commit.base() != position.hash())) {
-            throw diverged(last);
-        }
-        if (!isOwn) { // the leader checked its disk space while the statements ran
-            // Each added page takes disk space twice: in the WAL and in the database file.
-            if ((long) commit.pageCount() * pages.pageBytes() - committedBytes
-                    > settings.space().freeBytes() / 2) {
-                throw new ApplyPostponedException(true);
-            }
-            if (commit.converts() && commit.base() != 0) {
-                keepIfDiverged(commit.base());
-            }
-        }
-        CommitGroupPosition reached = position.next(commit.checksum(), index, 0);
-        try {
-            PageUpdate update = pages.update(commit.converts() ? null : position, commit.pageCount());
-            for (byte[] chunk = earlierChunks.next(); chunk != null; chunk = earlierChunks.next()) {
-                if (flags.isEnding() || !isOwn && settings.space().isExhausted()) {
-                    throw new ApplyPostponedException(!flags.isEnding());
-                }
-                update.add(chunk);
-            }
-            update.add(last.pages().unsafeArray());
-            update.commit(reached, () -> position = reached);
-        } catch (ApplyPostponedException e) {
-            checkpoints.rolledBack();
-            throw e;
-        }
-        converted = true;
-        if (commit.changesSchema()) {
-            connections.shared().schemaChanged();
-        }
-    }
-
-    private static CorruptDatabaseException diverged(SqlEntry command) {
-        return new CorruptDatabaseException(
-                "the leader built commit group " + command.sequence() + " on a different database state");
-    }
-
-    /** Keeps a copy of this member's database if its rows differ from the leader's, which are about to replace them. */
-    private void keepIfDiverged(long leaderHash) throws IOException, SQLException {
-        if (committedContentHash() != leaderHash) {
-            Path kept = DatabaseFiles.sibling(file, DIVERGED_SUFFIX);
-            Files.deleteIfExists(kept);
-            pages.copyTo(kept);
-            log.error(
-                    "the SQL database {} has other rows than the leader's, and is replaced by the leader's as it is converted to page replication; this member's previous data is kept in {}",
-                    Long.toHexString(id),
-                    kept);
-        }
-    }
-
     private @Nullable SqliteError applyStatements(CommitGroup group, boolean isOwn, long index, long term)
             throws IOException, SQLException {
-        if (converted || group.baseHash() != position.hash()) {
-            throw diverged(group);
+        if (committed.hasPageFormat() || group.baseHash() != position().hash()) {
+            throw PageApplier.diverged(group);
         }
-        if (!isOwn) {
-            pages.exposeSqliteCommits();
-            try {
-                StatementApplier.execute(writer(), group);
-            } catch (ApplyPostponedException e) {
-                checkpoints.rolledBack();
-                throw e;
-            }
-        }
-        StatementApplier.Committed committed = pages.commitInSqlite(() -> {
-            StatementApplier.Committed done = StatementApplier.commit(writer(), group, index, term);
-            position = done.position();
-            return done;
-        });
-        return committed.error();
+        return legacy.apply(writer(), group, isOwn, index, term, committed::statementsApplied);
     }
 
     /** Returns whether {@link #checkpoint} should run after the group that was applied last. */
@@ -520,7 +351,7 @@ public final class WritableReplica implements AutoCloseable {
             if (!checkpoints.checkpoint()) {
                 return;
             }
-            if (checkpoints.isAboveHardLimit(committedBytes, settings.space().freeBytes())
+            if (checkpoints.isAboveHardLimit(committed.bytes(), settings.space().freeBytes())
                     || settings.quota().isExceededByWal(checkpoints.retainedBytes())) {
                 checkpoints.checkpointExclusively(abortOldReaders);
             } else if (checkpoints.retainedBytes() > WalCheckpoints.WAL_BYTES_LIMIT) {

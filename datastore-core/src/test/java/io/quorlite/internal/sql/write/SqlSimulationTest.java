@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.simulation.SeedLoop;
+import io.quorlite.internal.sql.legacy.LegacyFormat;
 import io.quorlite.internal.sql.statement.TableDump;
 import io.quorlite.internal.sql.write.SimulatedSqlMember.ApplyResult;
 import io.quorlite.testing.Full;
@@ -68,7 +69,7 @@ class SqlSimulationTest {
                     .as("seed %d, member %d", seed, member.id())
                     .isEqualTo(bytes);
         }
-        assertThat(home).as("seed %d", seed).isDirectoryNotContaining("glob:**" + WritableReplica.DIVERGED_SUFFIX);
+        assertThat(home).as("seed %d", seed).isDirectoryNotContaining("glob:**" + LegacyFormat.DIVERGED_SUFFIX);
         simulation.close();
     }
 

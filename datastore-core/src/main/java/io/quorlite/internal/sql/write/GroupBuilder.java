@@ -1,0 +1,165 @@
+package io.quorlite.internal.sql.write;
+
+import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.sql.common.CommitGroupPosition;
+import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.legacy.LegacyFormat;
+import io.quorlite.internal.sql.pages.FileImage;
+import io.quorlite.internal.sql.pages.PageCapture;
+import io.quorlite.internal.sql.pages.PageStore;
+import io.quorlite.internal.sql.statement.SqlWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of a database file: it opens a commit group in SQLite, captures the group's changes for the log, and ends the group when the log has decided. At most one
+ * group exists at a time. Used by the holder of the write lock.
+ */
+final class GroupBuilder {
+    private final Path file;
+    private final long id;
+    private final ReplicaSettings settings;
+    private final PageStore pages;
+    private final WriteConnections connections;
+    private final CommittedState committed;
+    private final LegacyFormat legacy;
+    private @Nullable OpenCommitGroup openGroup;
+    private @Nullable SealedGroup sealed;
+
+    GroupBuilder(
+            Path file,
+            long id,
+            ReplicaSettings settings,
+            PageStore pages,
+            WriteConnections connections,
+            CommittedState committed,
+            LegacyFormat legacy) {
+        this.file = file;
+        this.id = id;
+        this.settings = settings;
+        this.pages = pages;
+        this.connections = connections;
+        this.committed = committed;
+        this.legacy = legacy;
+    }
+
+    /** Returns the commit group that is being built or was proposed, or null if there is none. */
+    @Nullable OpenCommitGroup openGroup() {
+        return openGroup;
+    }
+
+    /** Returns the format of the next commit group. */
+    GroupFormat format() {
+        return committed.hasPageFormat()
+                ? GroupFormat.CHANGED_PAGES
+                : settings.replicatesPages().getAsBoolean() ? GroupFormat.ALL_PAGES : GroupFormat.STATEMENTS;
+    }
+
+    /**
+     * Begins a commit group.
+     *
+     * @param foreignKeysOff whether foreign keys are not enforced in it
+     * @param session selects the write connection
+     */
+    OpenCommitGroup begin(long timeMillis, boolean foreignKeysOff, DedicatedConnection session) throws SQLException {
+        if (openGroup != null) {
+            throw new IllegalStateException("a commit group is already open");
+        }
+        GroupFormat format = format();
+        try {
+            if (format == GroupFormat.STATEMENTS) {
+                pages.exposeSqliteCommits();
+            } else {
+                pages.hideSqliteCommits();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot prepare the WAL of " + file, e);
+        }
+        SqlWriter writer = connections.activate(session);
+        try {
+            OpenCommitGroup begun = new OpenCommitGroup(writer, id, committed.position(), format, timeMillis, foreignKeysOff);
+            openGroup = begun;
+            return begun;
+        } catch (SQLException e) {
+            writer.rollback();
+            connections.deactivate(true);
+            throw e;
+        }
+    }
+
+    /** Closes the open commit group to further transactions. Does no I/O. */
+    SealedGroup seal() {
+        SealedGroup ended = new SealedGroup(
+                Objects.requireNonNull(openGroup, "no commit group is open"), this::capture, settings.space());
+        sealed = ended;
+        return ended;
+    }
+
+    private PageCapture capture(SealedGroup group) throws IOException, SQLException {
+        SqlWriter writer = connections.active();
+        CommitGroupPosition position = committed.position();
+        CommitGroupPosition base = committed.hasPageFormat() ? position : null;
+        group.base = base != null ? base.hash() : legacy.contentHash(position);
+        FileImage replacement = group.group().replacement();
+        if (replacement != null) {
+            writer.rollback();
+            return pages.captureReplacement(replacement, base);
+        }
+        try {
+            return commitHidden(writer, base);
+        } catch (SQLException e) {
+            SqliteError error = SqliteError.of(e);
+            if (error.isMachineSpecific()) {
+                throw e;
+            }
+            // Replicate an empty group. Its commit proves that this member was still the leader, and so that the error
+            // is not based on stale data.
+            group.commitError = error;
+            writer.rollback();
+            writer.begin();
+            return commitHidden(writer, base);
+        }
+    }
+
+    private PageCapture commitHidden(SqlWriter writer, @Nullable CommitGroupPosition base)
+            throws IOException, SQLException {
+        if (base == null) {
+            legacy.dropPositionTable(writer);
+        }
+        return pages.capture(writer::commit, base);
+    }
+
+    /** Returns the sealed group if it proposed {@code entry} last, or else null. */
+    @Nullable SealedGroup proposedAs(SqlEntry entry) {
+        return sealed != null && sealed.awaits(entry) ? sealed : null;
+    }
+
+    /** Ends the sealed group after the database has applied it. */
+    void applied() throws IOException, SQLException {
+        end(false);
+    }
+
+    /** Rolls back the open or sealed group, and returns whether there was one. */
+    boolean rollback() throws IOException, SQLException {
+        if (openGroup == null) {
+            return false;
+        }
+        boolean lost = sealed != null && sealed.isCommittedInSqlite();
+        connections.active().rollback();
+        end(lost);
+        return true;
+    }
+
+    private void end(boolean lost) throws IOException, SQLException {
+        FileImage replacement = openGroup == null ? null : openGroup.replacement();
+        openGroup = null;
+        sealed = null;
+        try (replacement) {
+            connections.deactivate(lost);
+        }
+    }
+}

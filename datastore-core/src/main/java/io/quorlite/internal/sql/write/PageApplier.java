@@ -1,0 +1,73 @@
+package io.quorlite.internal.sql.write;
+
+import io.quorlite.internal.command.PageChunk;
+import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.sql.common.ApplyPostponedException;
+import io.quorlite.internal.sql.common.ApplySpace;
+import io.quorlite.internal.sql.common.CommitGroupPosition;
+import io.quorlite.internal.sql.legacy.LegacyFormat;
+import io.quorlite.internal.sql.pages.PageStore;
+import io.quorlite.internal.sql.pages.PageUpdate;
+import io.quorlite.internal.sql.statement.WriterFlags;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.Objects;
+
+/** The applier of committed page groups to a database file, on the leader and on followers. Used by the holder of the write lock. */
+final class PageApplier {
+    private final PageStore pages;
+    private final CommittedState committed;
+    private final LegacyFormat legacy;
+    private final ApplySpace space;
+    private final WriterFlags flags;
+
+    PageApplier(PageStore pages, CommittedState committed, LegacyFormat legacy, ApplySpace space, WriterFlags flags) {
+        this.pages = pages;
+        this.committed = committed;
+        this.legacy = legacy;
+        this.space = space;
+        this.flags = flags;
+    }
+
+    /**
+     * Writes the pages of the next commit group to the WAL, and makes them visible to readers.
+     *
+     * @param isOwn whether this member built the group
+     * @param index the log index of {@code last}
+     * @throws CorruptDatabaseException if this database differs from the leader's; it is then unchanged
+     * @throws ApplyPostponedException if the disk is full or the database is closing
+     */
+    void apply(PageChunk last, Chunks earlierChunks, boolean isOwn, long index) throws IOException, SQLException {
+        PageChunk.Commit commit = Objects.requireNonNull(last.commit());
+        CommitGroupPosition position = committed.position();
+        if (!commit.converts() && (!committed.hasPageFormat() || commit.base() != position.hash())) {
+            throw diverged(last);
+        }
+        if (!isOwn) { // the leader checked its disk space while the statements ran
+            // Each added page takes disk space twice: in the WAL and in the database file.
+            if ((long) commit.pageCount() * pages.pageBytes() - committed.bytes() > space.freeBytes() / 2) {
+                throw new ApplyPostponedException(true);
+            }
+            if (commit.converts()) {
+                legacy.keepIfDiverged(position, commit.base());
+            }
+        }
+        CommitGroupPosition reached = position.next(commit.checksum(), index, 0);
+        PageUpdate update = pages.update(commit.converts() ? null : position, commit.pageCount());
+        for (byte[] chunk = earlierChunks.next(); chunk != null; chunk = earlierChunks.next()) {
+            if (flags.isEnding() || !isOwn && space.isExhausted()) {
+                throw new ApplyPostponedException(!flags.isEnding());
+            }
+            update.add(chunk);
+        }
+        update.add(last.pages().unsafeArray());
+        update.commit(reached, () -> committed.pagesApplied(reached));
+    }
+
+    /** Returns the error for a commit group that does not fit this member's database. */
+    static CorruptDatabaseException diverged(SqlEntry group) {
+        return new CorruptDatabaseException(
+                "the leader built commit group " + group.sequence() + " on a different database state");
+    }
+}
