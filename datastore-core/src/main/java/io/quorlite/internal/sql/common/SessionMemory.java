@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.common;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -20,6 +21,7 @@ public final class SessionMemory {
 
     private final long bytesMax;
     private final AtomicLong reserved = new AtomicLong();
+    private final AtomicInteger unmeasuredCopies = new AtomicInteger();
 
     SessionMemory(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -81,6 +83,21 @@ public final class SessionMemory {
                 reservedBytes += more;
             }
             usedBytes += bytes;
+        }
+
+        /**
+         * Returns whether the caller may copy one value before it knows and charges the value's size. That is allowed
+         * if the limit has enough free memory for this copy and all other such copies in progress, at the largest size
+         * of a value. After true, the caller must call {@link #endUnmeasuredCopy}.
+         */
+        public boolean beginUnmeasuredCopy() {
+            int copies = unmeasuredCopies.get();
+            return (copies + 1L) * StatementLimits.VALUE_BYTES_MAX <= bytesMax - reserved.get()
+                    && unmeasuredCopies.compareAndSet(copies, copies + 1);
+        }
+
+        public void endUnmeasuredCopy() {
+            unmeasuredCopies.decrementAndGet();
         }
 
         private SqlFailure failure(boolean alone) {

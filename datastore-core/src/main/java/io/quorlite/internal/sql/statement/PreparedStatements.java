@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.ChangeCounter;
 import io.quorlite.internal.sql.common.SqlFailure;
@@ -15,7 +16,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.core.CoreResultSet;
@@ -146,11 +146,11 @@ final class PreparedStatements {
     }
 
     /** Starts a statement whose rows are read on demand. Returns null if it has no result set. */
-    @Nullable Open open(String sql, List<SqlValue> parameters, LongConsumer charge) throws SQLException {
+    @Nullable Open open(String sql, List<SqlValue> parameters, SessionMemory.Account account) throws SQLException {
         Prepared prepared = take(sql);
         try {
             if (execute(prepared.statement, parameters)) {
-                return new Open(prepared, charge);
+                return new Open(prepared, account);
             }
         } catch (SQLException | RuntimeException e) {
             prepared.statement.close();
@@ -167,11 +167,11 @@ final class PreparedStatements {
         private final List<Column> columns;
         private final ResultRowReader reader;
 
-        private Open(Prepared prepared, LongConsumer charge) throws SQLException {
+        private Open(Prepared prepared, SessionMemory.Account account) throws SQLException {
             this.prepared = prepared;
             this.rows = prepared.rows(schema);
             this.columns = prepared.columns(rows, schema);
-            this.reader = new ResultRowReader(prepared.pointer(), columns.size(), charge);
+            this.reader = new ResultRowReader(prepared.pointer(), columns.size(), account);
         }
 
         List<Column> columns() {

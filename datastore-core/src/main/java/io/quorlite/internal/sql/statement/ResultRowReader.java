@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.jdbc.session.Column;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -37,6 +38,7 @@ final class ResultRowReader {
     private final SafeStmtPtr statement;
     private final int columns;
     private final LongConsumer charge;
+    private final SessionMemory.@Nullable Account account; // null if every value is measured before it is copied
 
     /**
      * Creates a reader for a running statement.
@@ -45,6 +47,17 @@ final class ResultRowReader {
      * @param charge called with the bytes of heap that a value needs, before they are allocated; may throw
      */
     ResultRowReader(SafeStmtPtr statement, int columns, LongConsumer charge) {
+        this(statement, columns, charge, null);
+    }
+
+    /** Creates a reader that charges {@code account}, and that copies values faster while memory is plentiful. */
+    ResultRowReader(SafeStmtPtr statement, int columns, SessionMemory.Account account) {
+        this(statement, columns, account::charge, account);
+    }
+
+    private ResultRowReader(
+            SafeStmtPtr statement, int columns, LongConsumer charge, SessionMemory.@Nullable Account account) {
+        this.account = account;
         this.charge = charge;
         this.statement = statement;
         this.columns = columns;
@@ -100,15 +113,28 @@ final class ResultRowReader {
     }
 
     private byte[] bytes(DB db, long pointer, int column, boolean text) throws SQLException {
+        // Measuring a value creates a direct buffer, which takes longer than copying a short value.
+        if (account != null && account.beginUnmeasuredCopy()) {
+            try {
+                return copyThenCharge(db, pointer, column, text);
+            } finally {
+                account.endUnmeasuredCopy();
+            }
+        }
         ByteBuffer buffer = nativeBytes(db, pointer, column);
         if (buffer == null) {
-            byte[] copy = Objects.requireNonNullElse(db.column_blob(pointer, column), EMPTY); // null for an empty value
-            charge(copy.length, text);
-            return copy;
+            return copyThenCharge(db, pointer, column, text);
         }
         charge(buffer.remaining(), text);
         byte[] copy = new byte[buffer.remaining()];
         buffer.get(copy);
+        return copy;
+    }
+
+    /** Copies a value's bytes as they are stored. For TEXT they are UTF-8, the only encoding of a replicated database. */
+    private byte[] copyThenCharge(DB db, long pointer, int column, boolean text) throws SQLException {
+        byte[] copy = Objects.requireNonNullElse(db.column_blob(pointer, column), EMPTY); // null for an empty value
+        charge(copy.length, text);
         return copy;
     }
 

@@ -241,7 +241,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
                 traits,
                 nowMillis,
                 numbers,
-                () -> Optional.ofNullable(statements.open(traits.sql(), parameters, limits.account()::charge)));
+                () -> Optional.ofNullable(statements.open(traits.sql(), parameters, limits.account())));
         if (query.isEmpty()) {
             return null;
         }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.sqlite;
 
+import org.sqlite.SQLiteOpenMode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -186,6 +187,11 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     static SQLiteConnection connect(Path file, String parameters, boolean readOnly, int cacheKib) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(readOnly);
+        if (readOnly) {
+            // sqlite-jdbc already serializes a connection's calls, except for the interrupt, which needs no mutex.
+            // SQLite's own mutex would take a third of the time of a scan.
+            config.setOpenMode(SQLiteOpenMode.NOMUTEX);
+        }
         config.setBusyTimeout(BUSY_MILLIS);
         config.setCacheSize(-cacheKib);
         config.setGetGeneratedKeys(false); // otherwise sqlite-jdbc runs an extra query after each insert

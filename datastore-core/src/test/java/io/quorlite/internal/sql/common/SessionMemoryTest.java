@@ -125,6 +125,40 @@ class SessionMemoryTest {
         run(second, large);
     }
 
+    @Test
+    void allowsOnlyAsManyUnmeasuredCopiesAsLargestValuesFit() {
+        SessionMemory.Account account = new SessionMemory(2L * StatementLimits.VALUE_BYTES_MAX).open();
+
+        assertThat(account.beginUnmeasuredCopy()).isTrue();
+        assertThat(account.beginUnmeasuredCopy()).isTrue();
+        assertThat(account.beginUnmeasuredCopy()).isFalse();
+        account.endUnmeasuredCopy();
+        account.charge(1 << 20);
+        assertThat(account.beginUnmeasuredCopy()).isFalse();
+        account.endUnmeasuredCopy();
+        assertThat(account.beginUnmeasuredCopy()).isTrue();
+        assertThat(memory.open().beginUnmeasuredCopy()).isFalse();
+    }
+
+    @Test
+    void readsAndChargesTheSameValuesWithAndWithoutMeasuring() throws Exception {
+        String values = "SELECT '', x'', 'Zoë', 'a' || char(0) || 'b', CAST(x'5a6feb' AS TEXT), x'00ff'";
+        Object[] expected = {"", new byte[0], "Zoë", "a\0b", "Zo\uFFFD", new byte[] {0, -1}};
+        String text = "SELECT hex(b) FROM t LIMIT 100";
+        assertThat(query(first, values).rows().get(0)).isEqualTo(expected);
+        Page measured = query(first, text);
+        long measuredBytes = memory.reservedBytes();
+        first.discard(measured.cursor());
+
+        SessionMemory plenty = new SessionMemory(1L << 30);
+        member.limitSessions(plenty);
+        try (Session unmeasured = member.client(timer)) {
+            assertThat(query(unmeasured, values).rows().get(0)).isEqualTo(expected);
+            query(unmeasured, text);
+            assertThat(plenty.reservedBytes()).isPositive().isEqualTo(measuredBytes);
+        }
+    }
+
     private static void run(Session session, String sql) throws SessionException {
         var unused = session.execute(Request.of(sql));
     }
