@@ -23,10 +23,7 @@ public final class SqlFailure extends Exception {
         ENDED,
         /** The transaction may have been committed, or may still be committed later. */
         OUTCOME_UNKNOWN,
-        /**
-         * An internal signal that the transaction must be restarted as the only transaction of
-         * a new commit group (a batch of SQL transactions). Clients never see it.
-         */
+        /** An internal signal that the call must run again, first in a new commit group. Clients never see it. */
         ALONE,
         /** The statement was cancelled or timed out. Its transaction remains open. */
         CANCELLED,
@@ -106,6 +103,18 @@ public final class SqlFailure extends Exception {
 
     public static SqlFailure ended() {
         return new SqlFailure(Kind.ENDED, "an earlier error rolled back this transaction; begin a new one");
+    }
+
+    public static SqlFailure newGroup() {
+        return new SqlFailure(Kind.ALONE, "the transaction must run first in a commit group");
+    }
+
+    /** Returns whether a failure of this kind always ends the transaction. */
+    public boolean endsTransaction() {
+        return switch (kind) {
+            case CONFLICT, ENDED, OUTCOME_UNKNOWN, UNAVAILABLE -> true;
+            default -> false;
+        };
     }
 
     public Kind kind() {

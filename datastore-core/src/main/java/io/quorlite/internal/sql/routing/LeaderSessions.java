@@ -18,9 +18,10 @@ public final class LeaderSessions implements AutoCloseable {
     public static final long TICK_MILLIS = 1_000;
 
     /**
-     * The time after which an unreachable member's sessions are closed, because their transactions may block others.
+     * The time after which an unreachable member's sessions are closed, because each of their transactions would
+     * block all writers until its idle limit.
      */
-    private static final long UNREACHABLE_MILLIS = TimeUnit.SECONDS.toMillis(10);
+    private static final long UNREACHABLE_MILLIS = TimeUnit.SECONDS.toMillis(5);
 
     private final Replication replication;
     private final SessionHost host;

@@ -11,7 +11,6 @@ import io.quorlite.internal.sql.statement.SqlReaders;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.StatementTraits;
 import io.quorlite.internal.sql.statement.UnreadRows;
-import io.quorlite.internal.sql.write.ClientHistory;
 import io.quorlite.internal.sql.write.DedicatedConnection;
 import io.quorlite.internal.sql.write.LeaderTransactions;
 import io.quorlite.internal.sql.write.ScheduledTransaction;
@@ -36,7 +35,6 @@ public final class TransactionRunner implements AutoCloseable {
     private final LongSupplier seeds;
 
     private SessionMemory.Account account = SessionMemory.unlimited();
-    private final ClientHistory history = new ClientHistory();
     private final DedicatedConnection connection = new DedicatedConnection();
     private SessionState sessionState = new SessionState(0, 0);
     private @Nullable TransactionTranscript transcript; // null outside a transaction
@@ -48,7 +46,7 @@ public final class TransactionRunner implements AutoCloseable {
     // the SQL string last charged to the memory account; repeating it costs nothing more
     private String chargedSql = "";
     private final CancellableWait waits = new CancellableWait();
-    private volatile @Nullable ScheduledTransaction turn;
+    private volatile @Nullable ScheduledTransaction scheduled;
     private final FileUpload upload;
 
     /**
@@ -150,13 +148,13 @@ public final class TransactionRunner implements AutoCloseable {
 
     /** Describes a statement's parameters and columns without running it. */
     Description describe(String sql) throws SqlFailure {
-        ScheduledTransaction writing = turn;
+        ScheduledTransaction writing = scheduled;
         if (writing != null) {
             return leader.describe(writing, sql);
         }
         TransactionTranscript open = transcript;
         if (hasConnectionState()) {
-            return open == null ? describeInOwnTransaction(sql) : leader.describe(write(open), sql);
+            return open == null ? describeInOwnTransaction(sql) : leader.describe(write(open, false), sql);
         }
         return open == null
                 ? reads.describe(new TransactionTranscript(0, sessionState, account), sql)
@@ -230,12 +228,13 @@ public final class TransactionRunner implements AutoCloseable {
     }
 
     private void importFile(Path file, boolean overwrite) throws SqlFailure {
-        ScheduledTransaction writing = turn(new TransactionTranscript(seeds.getAsLong(), sessionState, account));
-        turn = writing;
+        ScheduledTransaction writing =
+                newWrite(new TransactionTranscript(seeds.getAsLong(), sessionState, account), false);
+        scheduled = writing;
         try {
             leader.importFile(writing, file, overwrite);
         } finally {
-            turn = null;
+            scheduled = null;
         }
     }
 
@@ -301,7 +300,7 @@ public final class TransactionRunner implements AutoCloseable {
             return results;
         } finally {
             if (!done) {
-                clearTransaction();
+                abortTransaction();
             }
         }
     }
@@ -310,11 +309,11 @@ public final class TransactionRunner implements AutoCloseable {
             TransactionTranscript open, String sql, StatementKind kind, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
         try {
-            ScheduledTransaction writing = turn;
+            ScheduledTransaction writing = scheduled;
             if (writing == null
                     && (hasConnectionState() || !reads.hasSnapshot() && !readOnly && kind == StatementKind.WRITE)) {
                 // a write statement needs no read connection, so go directly to the write connection
-                writing = write(open);
+                writing = write(open, false);
             }
             if (writing == null) {
                 SqlReader reader = reads.snapshot(open);
@@ -328,27 +327,20 @@ public final class TransactionRunner implements AutoCloseable {
                                 ? reads.stream(open, reader, traits, parameterSets)
                                 : reads.executeAndRecord(open, reader, sql, traits, parameterSets);
                     }
-                    default -> writing = write(open);
+                    default -> writing = write(open, false);
                 }
             }
             return leader.execute(writing, sql, parameterSets);
         } catch (SqlFailure failure) {
-            ScheduledTransaction writing = turn;
+            ScheduledTransaction writing = scheduled;
             if (writing != null && leader.isOver(writing)) { // a constraint may have rolled it back
                 sessionState = writing.sessionState();
                 clearTransaction();
-            } else if (endsTransaction(failure)) {
-                clearTransaction();
+            } else if (failure.endsTransaction()) {
+                abortTransaction();
             }
             throw failure;
         }
-    }
-
-    private static boolean endsTransaction(SqlFailure failure) {
-        return switch (failure.kind()) {
-            case CONFLICT, ENDED, OUTCOME_UNKNOWN, UNAVAILABLE -> true;
-            default -> false;
-        };
     }
 
     /** Reads the next page of a streamed result. */
@@ -359,23 +351,25 @@ public final class TransactionRunner implements AutoCloseable {
     /**
      * Turns the transaction into a write transaction. Its earlier reads are validated when it acquires the write lock.
      */
-    private ScheduledTransaction write(TransactionTranscript open) throws SqlFailure {
+    private ScheduledTransaction write(TransactionTranscript open, boolean immediate) throws SqlFailure {
         requireWritable();
-        ScheduledTransaction taken = turn(open);
-        taken.setClientHistory(history);
-        taken.readSequence = reads.sequence();
-        turn = taken;
+        ScheduledTransaction taken = newWrite(open, immediate);
+        scheduled = taken;
         reads.endSnapshot();
         return taken;
     }
 
-    private ScheduledTransaction turn(TransactionTranscript current) {
+    private ScheduledTransaction newWrite(TransactionTranscript current, boolean immediate) {
         current.setGuardDrops(guardDrops);
-        ScheduledTransaction taken = leader.newTransaction(current, foreignKeysOff);
-        taken.barrier = () -> waits.run(barrier::await);
-        taken.readOnly = readOnly;
-        taken.setConnection(connection);
-        return taken;
+        return leader.newTransaction(
+                current,
+                new ScheduledTransaction.Settings(
+                        connection,
+                        () -> waits.run(barrier::await),
+                        reads.sequence(),
+                        immediate,
+                        readOnly,
+                        foreignKeysOff));
     }
 
     private List<SqlResult> runAutoCommit(String sql, StatementKind kind, List<List<SqlValue>> parameterSets)
@@ -388,13 +382,13 @@ public final class TransactionRunner implements AutoCloseable {
             }
         }
         requireWritable();
-        ScheduledTransaction writing = turn(only);
-        turn = writing;
+        ScheduledTransaction writing = newWrite(only, false);
+        scheduled = writing;
         try {
             return leader.executeAndCommit(writing, sql, parameterSets);
         } finally {
             sessionState = writing.sessionState();
-            turn = null;
+            scheduled = null;
         }
     }
 
@@ -411,11 +405,9 @@ public final class TransactionRunner implements AutoCloseable {
         transcript = open;
         if (immediate) {
             try {
-                ScheduledTransaction writing = write(open);
-                writing.allowIdle(ScheduledTransaction.IDLE_NANOS_MAX);
-                leader.begin(writing);
+                leader.begin(write(open, true));
             } catch (SqlFailure failure) {
-                clearTransaction();
+                abortTransaction();
                 throw failure;
             }
         }
@@ -427,7 +419,7 @@ public final class TransactionRunner implements AutoCloseable {
      * @throws SqlFailure on a conflict (the transaction was rolled back), or if the outcome is unknown
      */
     public void commit() throws SqlFailure {
-        ScheduledTransaction writing = turn;
+        ScheduledTransaction writing = scheduled;
         try {
             if (writing != null) {
                 leader.commit(writing);
@@ -442,11 +434,10 @@ public final class TransactionRunner implements AutoCloseable {
     /**
      * Rolls back the transaction, if one is open.
      *
-     * @throws SqlFailure a conflict, if the transaction read uncommitted changes of earlier transactions, and those
-     *     then failed to commit
+     * @throws SqlFailure a conflict, if the transaction's results so far were based on uncommitted or stale data
      */
     public void rollback() throws SqlFailure {
-        ScheduledTransaction writing = turn;
+        ScheduledTransaction writing = scheduled;
         try {
             if (writing != null) {
                 leader.rollback(writing);
@@ -464,7 +455,7 @@ public final class TransactionRunner implements AutoCloseable {
         transcript = null;
         savepoints = null;
         chargedSql = "";
-        turn = null;
+        scheduled = null;
         reads.endSnapshot();
     }
 
@@ -473,7 +464,7 @@ public final class TransactionRunner implements AutoCloseable {
      * open.
      */
     void cancel() {
-        ScheduledTransaction writing = turn;
+        ScheduledTransaction writing = scheduled;
         waits.cancel();
         upload.cancel();
         reads.cancel();
@@ -488,7 +479,11 @@ public final class TransactionRunner implements AutoCloseable {
      */
     void abort() {
         upload.discard();
-        ScheduledTransaction writing = turn;
+        abortTransaction();
+    }
+
+    private void abortTransaction() {
+        ScheduledTransaction writing = scheduled;
         if (writing != null) {
             leader.abandon(writing);
         }

@@ -67,8 +67,8 @@ public record OpenDatabase(
             quarantine(file);
             replica = WritableReplica.open(file, id, settings, checksums, environment.threads(), failures);
         }
-        WriteScheduler scheduler =
-                new WriteScheduler(replica, environment.log(), environment.outcomeNanosMax(), failures);
+        WriteScheduler scheduler = new WriteScheduler(
+                replica, environment.log(), environment.outcomeNanosMax(), failures, System::nanoTime);
         return new OpenDatabase(
                 replica,
                 replica.newReaders(),

@@ -7,54 +7,55 @@ import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes a sealed commit group to the Raft log, one entry at a time, and tracks the group until its outcome is known.
  * A database has at most one such group.
  *
- * <p>Guarded by the lock of {@link WriteScheduler}. Methods that build or propose an entry, or roll back a group,
- * release that lock meanwhile, so the caller must hold it exactly once.
+ * <p>Guarded by the lock of {@link WriteScheduler}. Building and proposing an entry are {@link Effect}s.
  */
 final class GroupProposals {
     private final WritableReplica replica;
     private final CommitGroupLog log;
-    private final ReentrantLock lock;
     private final WriterUse use;
     private final CommitWaiters waiters;
+    private final LongSupplier nanoClock;
+    private final Consumer<Runnable> updates;
     private final Consumer<Throwable> failures;
-    private final Runnable afterFailedGroup;
 
     private @Nullable SealedGroup sealed;
-    private boolean entryDue; // whether the sealed group's next log entry must be proposed now
+    private boolean entryDue; // whether the sealed group's next log entry must be built now
+    private @Nullable SqlEntry built; // the entry that must be proposed now
     private boolean lastEntryProposed;
     private long proposedNanos;
     private @Nullable PageChunk abandonment; // to be proposed, for a group that failed between chunks in this term
+    private boolean abandonmentDue;
     private long term; // the current or last term in which this member was the leader
 
     /**
      * Creates the state of a database that has no sealed group.
      *
-     * @param failures called with an error that leaves this replica unable to write
-     * @param afterFailedGroup called with the lock held, after a group has failed and the write connection is free
+     * @param updates runs a change under the scheduler's lock, and then the effects that are due
+     * @param failures called under the lock with an error that leaves this replica unable to write
      */
     GroupProposals(
             WritableReplica replica,
             CommitGroupLog log,
-            ReentrantLock lock,
             WriterUse use,
             CommitWaiters waiters,
-            Consumer<Throwable> failures,
-            Runnable afterFailedGroup) {
+            LongSupplier nanoClock,
+            Consumer<Runnable> updates,
+            Consumer<Throwable> failures) {
         this.replica = replica;
         this.log = log;
-        this.lock = lock;
         this.use = use;
         this.waiters = waiters;
+        this.nanoClock = nanoClock;
+        this.updates = updates;
         this.failures = failures;
-        this.afterFailedGroup = afterFailedGroup;
     }
 
     /** Returns whether a group is sealed, and its outcome is not known yet. */
@@ -67,9 +68,13 @@ final class GroupProposals {
         return sealed != null && lastEntryProposed;
     }
 
-    /** Returns the {@link System#nanoTime} at which the latest entry was proposed, or was last seen in transit. */
-    long progressNanos() {
-        return log.isTransferring() ? System.nanoTime() : proposedNanos;
+    /** Returns for how long the sealed group's replication has made no progress, in nanoseconds; 0 if no group is sealed. */
+    long stalledNanos() {
+        if (sealed == null) {
+            return 0;
+        }
+        long nowNanos = nanoClock.getAsLong();
+        return !use.isFree() || log.isTransferring() ? 0 : nowNanos - proposedNanos;
     }
 
     /** Returns the sealed group if {@code committed} is its latest entry, and otherwise null. */
@@ -77,93 +82,99 @@ final class GroupProposals {
         return sealed != null && sealed.awaits(committed) ? sealed : null;
     }
 
-    /** Seals the open commit group. {@link #proposeDue} then proposes its first entry. */
+    /** Seals the open commit group, which makes its first entry due. */
     void seal() {
         sealed = replica.seal();
         entryDue = true;
         lastEntryProposed = false;
+        abandonmentDue = true; // retries an abandonment that was lost
     }
 
-    /** Proposes the sealed group's next entry, if {@code committed} is its latest chunk. */
-    void proposeAfter(PageChunk committed) {
-        if (awaiting(committed) != null) {
-            entryDue = true;
-            proposeDue();
+    /** Makes the sealed group's next entry due, if {@code committed} is its latest chunk. */
+    void chunkCommitted(PageChunk committed) {
+        entryDue |= awaiting(committed) != null;
+    }
+
+    /** Returns the work that is due, or null if there is none. */
+    @Nullable Effect takeEffect() {
+        SealedGroup group = sealed;
+        SqlEntry entry = built;
+        long proposalTerm = term;
+        built = null;
+        if (group != null && entry != null) {
+            lastEntryProposed = entry.isLast();
+            proposedNanos = nanoClock.getAsLong();
+            return () -> propose(entry, proposalTerm, () -> lose(group));
         }
-    }
-
-    /** Proposes the entries that are due, if any. */
-    void proposeDue() {
-        for (SealedGroup group = sealed; group != null && entryDue; group = sealed) {
+        if (group != null && entryDue) {
             entryDue = false;
-            SqlEntry entry = nextEntry(group);
-            if (entry != null) {
-                propose(group, entry);
-            } else {
-                afterFailedGroup.run();
-            }
+            use.begin(null);
+            return () -> build(group);
         }
-        proposeAbandonment();
+        PageChunk chunk = abandonmentDue ? abandonment : null;
+        abandonmentDue = false;
+        if (chunk == null) {
+            return null;
+        }
+        abandonment = null;
+        return () -> propose(chunk, proposalTerm, () -> {
+            if (term == proposalTerm && abandonment == null) {
+                abandonment = chunk; // retried with the next group, or when this member resumes leading
+            }
+        });
     }
 
-    /** Builds the sealed group's next log entry. Returns null if the group has failed instead. */
-    private @Nullable SqlEntry nextEntry(SealedGroup group) {
-        SqlEntry entry = null;
-        Throwable failure = null;
-        use.begin(null);
-        lock.unlock();
+    private Runnable build(SealedGroup group) {
         try {
-            entry = replica.writer().stack().isCurrent()
+            SqlEntry entry = replica.writer().stack().isCurrent()
                     ? group.nextEntry()
                     : LargeStack.<SqlEntry, Exception>call(group::nextEntry);
+            return () -> {
+                use.end();
+                built = sealed == group ? entry : null;
+            };
         } catch (Exception | Error e) {
-            failure = e;
-        } finally {
-            lock.lock();
-            use.end();
+            return () -> {
+                use.end();
+                if (sealed == group) { // otherwise the leadership was lost, or another leader's group has won
+                    buildFailed(e);
+                }
+            };
         }
-        if (sealed != group) {
-            return null; // the leadership was lost, or another leader's group has won
-        }
+    }
+
+    private void buildFailed(Throwable failure) {
         if (failure instanceof SQLException sql && !SqliteError.of(sql).isStorageFailure()) {
             discard(SqliteError.of(sql).failure());
-        } else if (failure != null) {
-            abandon(); // its last entry was not proposed, so it has certainly failed
-            failures.accept(
-                    failure instanceof SQLException sql
-                            ? StorageException.of("committing a commit group", sql)
-                            : failure);
+            return;
         }
-        return entry;
+        abandon(); // its last entry was not proposed, so the group has certainly failed
+        abandonmentDue = true;
+        failures.accept(
+                failure instanceof SQLException sql ? StorageException.of("committing a commit group", sql) : failure);
     }
 
-    private void propose(SealedGroup group, SqlEntry entry) {
-        long proposalTerm = term;
-        lastEntryProposed = entry.isLast();
-        proposedNanos = System.nanoTime();
-        lock.unlock();
+    /** @param lost runs under the lock if the entry is certain never to be committed */
+    private Runnable propose(SqlEntry entry, long proposalTerm, Runnable lost) {
         try {
-            log.propose(entry, proposalTerm, () -> locked(() -> lose(group)));
+            log.propose(entry, proposalTerm, () -> updates.accept(lost));
+            return () -> {};
         } catch (RuntimeException | Error e) {
-            // reject all writes: the commit group may or may not be in the log, and no callback will tell
-            failures.accept(e);
-        } finally {
-            lock.lock();
+            // Reject all writes: the entry may or may not be in the log, and no callback will tell.
+            return () -> failures.accept(e);
         }
     }
 
-    /** Discards a proposed group that is certain never to be committed. */
     private void lose(SealedGroup group) {
         if (sealed == group && use.isFree()) { // otherwise another leader's group has already replaced it
             discard(SqlFailure.leaderChanged());
-            afterFailedGroup.run();
-            proposeDue();
         }
     }
 
     private void discard(SqlFailure reason) {
         abandon();
-        use.undo(replica::undo);
+        abandonmentDue = true;
+        use.scheduleRollback(replica::undo);
         waiters.settle(reason);
     }
 
@@ -173,38 +184,21 @@ final class GroupProposals {
         if (due != null) {
             abandonment = due;
         }
-        sealed = null;
+        forget();
     }
 
     /** Forgets the sealed group because the log has decided it, or because the database is closing. */
     void forget() {
         sealed = null;
+        built = null;
     }
 
     /**
-     * Tells the members to discard the chunks of an abandoned group, if there is one. They would otherwise retain the
-     * log, and postpone snapshots, until the database's next write or the next term.
+     * Makes the members discard the chunks of an abandoned group, if there is one. They would otherwise retain the log,
+     * and postpone snapshots, until the database's next write or the next term.
      */
-    void proposeAbandonment() {
-        PageChunk due = abandonment;
-        if (due == null) {
-            return;
-        }
-        abandonment = null;
-        long proposalTerm = term;
-        lock.unlock();
-        try {
-            log.propose(
-                    due,
-                    proposalTerm,
-                    () -> locked(() -> {
-                        if (term == proposalTerm && abandonment == null) {
-                            abandonment = due; // retried with the next proposal, or when this member resumes leading
-                        }
-                    }));
-        } finally {
-            lock.lock();
-        }
+    void scheduleAbandonment() {
+        abandonmentDue = true;
     }
 
     /**
@@ -219,15 +213,6 @@ final class GroupProposals {
             }
             abandonment = null; // a new term discards the chunks
         }
-        proposeAbandonment();
-    }
-
-    private void locked(Runnable change) {
-        lock.lock();
-        try {
-            change.run();
-        } finally {
-            lock.unlock();
-        }
+        abandonmentDue = true;
     }
 }

@@ -1,25 +1,24 @@
 package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.command.SqlValue;
-import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
-import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.WriteRejection;
 import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.statement.ImportCheck;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.SqlWriter;
-import io.quorlite.internal.sql.statement.StackGuard;
+import io.quorlite.internal.sql.statement.StatementExecutor;
 import io.quorlite.internal.sql.statement.StatementTraits;
+import io.quorlite.internal.sql.write.ScheduledTransaction.Call;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.jdbc.session.Description;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -35,6 +34,8 @@ public final class LeaderTransactions {
 
     private final WritableReplica replica;
     private final WriteScheduler scheduler;
+    private final WriteCalls calls;
+    private final ResponseGate gate;
     private final LongSupplier millis;
     private final Supplier<@Nullable WriteRejection> writeRejection;
     private final Consumer<Throwable> failures;
@@ -54,26 +55,22 @@ public final class LeaderTransactions {
             Consumer<Throwable> failures) {
         this.replica = replica;
         this.scheduler = scheduler;
+        this.calls = new WriteCalls(replica, scheduler, millis);
+        this.gate = new ResponseGate(scheduler);
         this.millis = millis;
         this.writeRejection = writeRejection;
         this.failures = failures;
     }
 
-    /**
-     * Creates a transaction that does not hold the write lock yet.
-     *
-     * @param foreignKeysOff whether foreign keys are not enforced in it
-     */
-    public ScheduledTransaction newTransaction(TransactionTranscript transcript, boolean foreignKeysOff) {
-        ScheduledTransaction scheduled = new ScheduledTransaction(transcript, scheduler.newCondition());
-        scheduled.foreignKeysOff = foreignKeysOff;
-        scheduled.exclusive = foreignKeysOff;
-        return scheduled;
+    /** Creates a transaction that does not hold the write lock yet. */
+    public ScheduledTransaction newTransaction(
+            TransactionTranscript transcript, ScheduledTransaction.Settings settings) {
+        return scheduler.newTransaction(transcript, settings);
     }
 
     /** Acquires the write lock now. Otherwise the first statement acquires it. */
     public void begin(ScheduledTransaction scheduled) throws SqlFailure {
-        withWriteLock(scheduled, null, transaction -> true);
+        calls.run(scheduled, Call.STATEMENT, null, transaction -> true);
     }
 
     /**
@@ -85,52 +82,59 @@ public final class LeaderTransactions {
     public List<SqlResult> execute(ScheduledTransaction scheduled, String sql, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
+        if (gated(scheduled, sql, transaction -> run(scheduled, transaction, sql, parameterSets, results))) {
+            gate.requireLatestState(scheduled);
+        }
+        return results;
+    }
+
+    /** Describes a statement's parameters and columns, using the schema as the transaction sees it. */
+    public Description describe(ScheduledTransaction scheduled, String sql) throws SqlFailure {
+        return gated(scheduled, sql, transaction -> {
+            try {
+                return transaction.describe(sql);
+            } catch (SqlFailure failure) {
+                throw scheduler.openGroup().size() > 0 ? ResponseGate.withheld(failure) : failure;
+            }
+        });
+    }
+
+    /** Runs a call inside a transaction. Reports a statement's error only if the data that caused it is current. */
+    private <T> T gated(ScheduledTransaction scheduled, String sql, WriteCalls.LockedOperation<T> operation)
+            throws SqlFailure {
         try {
-            return withWriteLock(
-                    scheduled, sql, transaction -> run(scheduled, transaction, sql, parameterSets, results));
+            return calls.run(scheduled, Call.STATEMENT, sql, operation);
         } catch (SqlFailure failure) {
-            if (scheduled.ended && failure.kind() == SqlFailure.Kind.CANCELLED) {
-                // A cancellation does not depend on the data, so it needs no read index. A timeout would cancel the
-                // wait for that index too, and be reported as a conflict.
-                awaitOutcome(scheduled);
-            } else if (scheduled.ended) {
-                // wait before reporting: a constraint error may be caused by earlier transactions that are not
-                // committed yet
-                awaitEnd(scheduled);
+            if (failure.kind() == SqlFailure.Kind.STATEMENT) {
+                gate.requireLatestState(scheduled);
             }
             throw failure;
         }
     }
 
-    /** Describes a statement's parameters and columns, using the schema as the transaction sees it. */
-    public Description describe(ScheduledTransaction scheduled, String sql) throws SqlFailure {
-        return withWriteLock(scheduled, sql, transaction -> transaction.describe(sql));
-    }
-
     /** Runs a statement once for each parameter set, and commits the transaction if all executions succeed. */
     public List<SqlResult> executeAndCommit(
             ScheduledTransaction scheduled, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
-        scheduled.lastCall = true;
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
-        BatchOutcome ran = withWriteLock(scheduled, sql, transaction -> {
-            BatchOutcome done;
+        Optional<SqlFailure> error = calls.run(scheduled, Call.LAST_STATEMENT, sql, transaction -> {
+            SqlFailure failure = null;
             try {
-                done = new BatchOutcome(run(scheduled, transaction, sql, parameterSets, results), null);
+                run(scheduled, transaction, sql, parameterSets, results);
             } catch (SqlFailure e) {
                 if (e.kind() != SqlFailure.Kind.STATEMENT) {
                     throw e;
                 }
-                done = new BatchOutcome(List.of(), e);
+                failure = e;
             }
             // As in SQLite, a single statement that fails halfway (OR FAIL) keeps its rows. A batch is atomic.
-            end(scheduled, transaction, done.failure == null || parameterSets.size() == 1);
-            return done;
+            end(scheduled, transaction, failure == null || parameterSets.size() == 1);
+            return Optional.ofNullable(failure);
         });
-        awaitEnd(scheduled);
-        if (ran.failure != null) {
-            throw ran.failure;
+        gate.awaitEnd(scheduled);
+        if (error.isPresent()) {
+            throw error.get();
         }
-        return ran.results;
+        return results;
     }
 
     /**
@@ -141,23 +145,23 @@ public final class LeaderTransactions {
      */
     public void commit(ScheduledTransaction scheduled) throws SqlFailure {
         end(scheduled, true);
-        awaitEnd(scheduled);
+        gate.awaitEnd(scheduled);
     }
 
     /**
      * Rolls back a client's transaction.
      *
-     * @throws SqlFailure a conflict, if the transaction read uncommitted changes of earlier transactions, and those
-     *     then failed to commit
+     * @throws SqlFailure a conflict, if the transaction's results so far were based on uncommitted or stale data
      */
     public void rollback(ScheduledTransaction scheduled) throws SqlFailure {
-        if (scheduler.isAborted(scheduled)) {
+        if (isOver(scheduled)) {
             return;
         }
-        if (!scheduler.endPreempted(scheduled)) {
+        scheduler.endOutsideGroup(scheduled);
+        if (scheduler.locked(scheduled::isOpen)) {
             end(scheduled, false);
         }
-        awaitOutcome(scheduled);
+        gate.awaitEnd(scheduled);
     }
 
     /**
@@ -165,10 +169,10 @@ public final class LeaderTransactions {
      * constraint.
      */
     public boolean isOver(ScheduledTransaction scheduled) {
-        return scheduler.isAborted(scheduled);
+        return scheduler.locked(scheduled::isAborted);
     }
 
-    /** Rolls the transaction back without waiting and without reporting an error. */
+    /** Rolls the transaction back without waiting and without reporting an error, unless it is over already. */
     public void abandon(ScheduledTransaction scheduled) {
         scheduler.abandon(scheduled, SqlFailure.conflict("the transaction was aborted and rolled back"));
     }
@@ -178,70 +182,16 @@ public final class LeaderTransactions {
         scheduler.cancel(scheduled);
     }
 
-    private void awaitEnd(ScheduledTransaction scheduled) throws SqlFailure {
-        awaitOutcome(scheduled);
-        requireLatestState(scheduled);
-    }
-
-    /**
-     * Checks that a transaction that ended without writing a log entry did not read stale data. No quorum has confirmed
-     * that this member was still the leader, so this waits for a read index, and throws a conflict if another leader
-     * has changed the database.
-     */
-    private void requireLatestState(ScheduledTransaction scheduled) throws SqlFailure {
-        ReadBarrier barrier = scheduled.barrier;
-        if (barrier != null && scheduled.baseSequence != ScheduledTransaction.NO_SEQUENCE) {
-            try {
-                barrier.await();
-            } catch (SqlFailure failure) {
-                throw cancellationToConflict(failure);
-            }
-            if (scheduler.isOutdated(scheduled)) {
-                throw SqlFailure.leaderChanged();
-            }
-        }
-    }
-
-    /**
-     * Waits until the commit group (transactions that share one log entry) in which this transaction ran has committed
-     * or failed. If this transaction changed nothing, an unknown outcome is reported as a conflict, because a retry is
-     * safe.
-     */
-    private void awaitOutcome(ScheduledTransaction scheduled) throws SqlFailure {
-        try {
-            scheduler.awaitOutcome(scheduled);
-        } catch (SqlFailure failure) {
-            throw scheduled.hasChanges || failure.kind() != SqlFailure.Kind.OUTCOME_UNKNOWN
-                    ? failure
-                    : SqlFailure.conflict(
-                            "replication was not confirmed, so the transaction may have read uncommitted data; it"
-                                    + " changed nothing and is safe to retry");
-        }
-    }
-
     /** Commits (if {@code keep}) or rolls back the transaction locally, without waiting for replication. */
     void end(ScheduledTransaction scheduled, boolean keep) throws SqlFailure {
-        scheduled.lastCall = true; // the transaction is over even if this call fails
-        scheduled.ending = true;
         try {
-            withWriteLock(scheduled, null, transaction -> {
+            calls.run(scheduled, keep ? Call.COMMIT : Call.ROLLBACK, null, transaction -> {
                 end(scheduled, transaction, keep);
                 return keep;
             });
         } catch (SqlFailure failure) {
-            throw cancellationToConflict(failure);
+            throw ResponseGate.cancellationToConflict(failure);
         }
-    }
-
-    /**
-     * Converts a cancellation during commit or rollback into a conflict. The transaction has been rolled back, whereas
-     * CANCELLED would tell the client that it is still open.
-     */
-    private static SqlFailure cancellationToConflict(SqlFailure failure) {
-        return failure.kind() == SqlFailure.Kind.CANCELLED
-                ? SqlFailure.conflict(
-                        "the commit or rollback was cancelled, and the transaction was rolled back; retry the transaction")
-                : failure;
     }
 
     /**
@@ -249,8 +199,9 @@ public final class LeaderTransactions {
      *
      * @param results the results so far, to which this method appends; not empty if the batch was interrupted and the
      *     transaction has been replayed up to that point
+     * @return whether a result {@linkplain ResponseGate#revealsData reveals data}
      */
-    private List<SqlResult> run(
+    private boolean run(
             ScheduledTransaction scheduled,
             LeaderTransaction transaction,
             String sql,
@@ -260,7 +211,7 @@ public final class LeaderTransactions {
         StatementTraits traits = traits(transaction, sql);
         boolean writes = traits != null
                 && (traits.role() == StatementTraits.Role.WRITE || traits.role() == StatementTraits.Role.VACUUM);
-        if (writes && scheduled.readOnly) {
+        if (writes && scheduled.settings.readOnly()) {
             throw SqlFailure.readOnly();
         }
         boolean mayGrow = writes && !isFreeing(sql);
@@ -268,11 +219,16 @@ public final class LeaderTransactions {
         if (traits != null && traits.role() == StatementTraits.Role.VACUUM && mayRebuildFile(scheduled)) {
             scheduler.openGroup().makeExclusive();
             transaction.vacuum(replica.temporaryFile());
-            return List.of(new SqlResult(null, 0, transaction.sessionState().lastRowid()));
+            results.add(new SqlResult(null, 0, transaction.sessionState().lastRowid()));
+            return false;
         }
         if (traits != null && (traits.changesConnection() || traits.editsSchema())) {
             dedicateConnection(scheduled);
         }
+        // The response to a transaction's last call waits for the outcome of the whole commit group instead.
+        StatementExecutor executor = scheduler.openGroup().size() > 0 && !scheduled.isInLastCall()
+                ? ResponseGate.afterUncommitted(transaction)
+                : transaction;
         SqlWriter writer = replica.writer();
         // check for free space during the statement too, since one statement can fill the disk
         writer.setGrowing(mayGrow ? writeRejection : null);
@@ -281,14 +237,9 @@ public final class LeaderTransactions {
                 if (scheduled.transcript.bytes() + bytes(sql, parameters) > OpenCommitGroup.BYTES_MAX) {
                     scheduler.openGroup().makeExclusive(); // it may become too large to replay
                 }
-                SqlResult result =
-                        scheduled.transcript.executeAndRecord(transaction, sql, parameters, millis.getAsLong());
-                results.add(result);
-                if (traits != null && revealsRowid(traits, result, scheduled.transcript.returnsRowids())) {
-                    scheduled.allowIdle(ScheduledTransaction.LONG_IDLE_NANOS);
-                }
+                results.add(scheduled.transcript.executeAndRecord(executor, sql, parameters, millis.getAsLong()));
             }
-            return results;
+            return traits != null && results.stream().anyMatch(result -> ResponseGate.revealsData(traits, result));
         } catch (SqlFailure e) {
             WriteRejection ended = writer.refusal(e);
             throw ended == null ? e : ended.failure();
@@ -307,7 +258,7 @@ public final class LeaderTransactions {
 
     /** Returns whether a {@code VACUUM} can rebuild the file. Otherwise, as inside a transaction or on a nearly full disk, it only releases free pages. */
     private boolean mayRebuildFile(ScheduledTransaction scheduled) {
-        return scheduled.lastCall
+        return scheduled.isInLastCall()
                 && scheduled.transcript.bytes() == 0
                 && scheduler.openGroup().format() == GroupFormat.CHANGED_PAGES
                 && writeRejection.get() == null
@@ -317,11 +268,11 @@ public final class LeaderTransactions {
     /** Gives the write connection to the transaction's session, because the next statement leaves state in that connection. */
     private void dedicateConnection(ScheduledTransaction scheduled) throws SqlFailure, SQLException {
         OpenCommitGroup group = scheduler.openGroup();
-        if (scheduled.connection.isOpen() || group.format() == GroupFormat.STATEMENTS) {
+        if (scheduled.settings.connection().isOpen() || group.format() == GroupFormat.STATEMENTS) {
             return; // in that format, the statement is rejected when it runs
         }
         group.makeExclusive();
-        replica.connections().dedicate(scheduled.connection);
+        replica.connections().dedicate(scheduled.settings.connection());
         scheduled.transcript.forgoReplay();
     }
 
@@ -348,12 +299,12 @@ public final class LeaderTransactions {
      * @param overwrite whether to accept a database that is not empty
      */
     public void importFile(ScheduledTransaction scheduled, Path file, boolean overwrite) throws SqlFailure {
-        scheduled.exclusive = true;
-        scheduled.lastCall = true;
-        withWriteLock(
+        calls.run(
                 scheduled,
-                "VACUUM",
-                transaction -> { // names a statement that needs a large stack
+                Call.LAST_STATEMENT,
+                "VACUUM", // names a statement that needs a large stack
+                transaction -> {
+                    scheduler.openGroup().makeExclusive();
                     requireWriteAllowed(true, true);
                     if (scheduler.openGroup().format() == GroupFormat.STATEMENTS) {
                         throw StatementRecorder.unsupported("importing pages");
@@ -362,7 +313,7 @@ public final class LeaderTransactions {
                     end(scheduled, transaction, true);
                     return true;
                 });
-        awaitEnd(scheduled);
+        gate.awaitEnd(scheduled);
     }
 
     /** Closes a session's own write connection, if it has one. The session must have no open transaction. */
@@ -372,15 +323,6 @@ public final class LeaderTransactions {
         } catch (SQLException e) {
             failures.accept(StorageException.of("closing a write connection", e));
         }
-    }
-
-    /**
-     * Returns whether a statement's result shows the client a newly inserted rowid. Preempting such a transaction is
-     * likely to cause a conflict, because its replay gets a different rowid if other transactions insert first.
-     */
-    private static boolean revealsRowid(StatementTraits traits, SqlResult result, boolean rowids) {
-        boolean inserted = result.changes() > 0 && traits.rowid() != StatementTraits.Rowid.STAYS;
-        return result.rows() == null ? inserted && rowids : inserted || traits.readsSessionState();
     }
 
     /** Throws if the write is currently rejected. Statements that free space are accepted even on a full disk. */
@@ -405,167 +347,13 @@ public final class LeaderTransactions {
 
     private void end(ScheduledTransaction scheduled, LeaderTransaction transaction, boolean keep)
             throws SQLException, SqlFailure {
-        if (keep && !transaction.isRolledBack()) {
+        boolean commits = keep && !transaction.isRolledBack();
+        if (commits) {
             transaction.flush();
-            scheduled.hasChanges = transaction.hasChanged();
             scheduler.openGroup().finish();
         } else {
             scheduler.openGroup().abandon();
         }
-        scheduled.leaveGroup();
-        scheduled.ended = true;
-    }
-
-    private record BatchOutcome(
-            List<SqlResult> results, @Nullable SqlFailure failure) {}
-
-    /** An operation that runs while the write lock is held. */
-    private interface LockedOperation<T> {
-        T run(LeaderTransaction transaction) throws SqlFailure, SQLException;
-    }
-
-    /**
-     * Acquires the database's write lock for a transaction, and runs {@code operation}. If the transaction was rolled
-     * back to let others run (preempted), its earlier statements are replayed first.
-     *
-     * @param sql the client's statement that {@code operation} prepares or runs; null if there is none
-     */
-    private <T> T withWriteLock(ScheduledTransaction scheduled, @Nullable String sql, LockedOperation<T> operation)
-            throws SqlFailure {
-        scheduled.callStarted();
-        while (true) {
-            scheduler.enter(scheduled);
-            long begunNanos = System.nanoTime();
-            T result = null;
-            SqlFailure failure = null;
-            try {
-                result = fitsThisStack(scheduled, sql)
-                        ? runHere(scheduled, operation)
-                        : runOnLargeStack(scheduled, operation);
-            } catch (SqlFailure e) {
-                failure = e;
-            } catch (SQLException e) {
-                throw abort(scheduled, e);
-            } catch (OpenCommitGroup.ReplayException e) {
-                throw abort(scheduled, e.reason());
-            } catch (RuntimeException | Error e) {
-                // Catch Error too, such as OutOfMemoryError: the write connection's state is unknown, and nothing else
-                // would release the write lock.
-                throw broken(e);
-            }
-            SqlFailure reported = scheduler.leave(scheduled, begunNanos, failure);
-            if (reported == null && result != null) {
-                return result;
-            }
-            if (reported != null && reported.kind() != SqlFailure.Kind.ALONE) {
-                scheduled.failed(reported);
-                throw reported;
-            }
-        }
-    }
-
-    private boolean fitsThisStack(ScheduledTransaction scheduled, @Nullable String sql) throws SQLException {
-        if (LargeStack.isCurrent()) {
-            return true;
-        }
-        if (scheduled.connection.isOpen()) {
-            return false;
-        }
-        StackGuard stack = replica.writer().stack();
-        if (!stack.isCurrent() && replica.openGroup() == null) {
-            stack.refresh();
-        }
-        LeaderTransaction open = scheduled.transaction;
-        return stack.isCurrent()
-                && (sql == null || stack.isShallow(sql))
-                && (open == null ? scheduled.transcript.allMatch(stack::isShallow) : !open.hasWrittenVirtualTable());
-    }
-
-    private <T> T runHere(ScheduledTransaction scheduled, LockedOperation<T> operation)
-            throws SqlFailure, SQLException {
-        LeaderTransaction open = scheduled.transaction;
-        if (open == null) {
-            return operation.run(beginInGroup(scheduled));
-        }
-        replica.writer().limits().setAccount(scheduled.transcript.account());
-        return operation.run(open);
-    }
-
-    private <T> T runOnLargeStack(ScheduledTransaction scheduled, LockedOperation<T> operation)
-            throws SqlFailure, SQLException {
-        try {
-            return LargeStack.call(() -> runHere(scheduled, operation));
-        } catch (SqlFailure | SQLException | RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            // cannot happen; LargeStack.Task can declare only one exception type
-            throw new IllegalStateException("unexpected checked exception", e);
-        }
-    }
-
-    /**
-     * Handles an SQLite error outside a client's statement, and returns the failure for the client. Rolls back all
-     * transactions of the open commit group (a batch of SQL transactions); after an I/O error or corruption, reports
-     * the replica as failed instead.
-     */
-    private SqlFailure abort(ScheduledTransaction scheduled, SQLException cause) {
-        SqliteError error = SqliteError.of(cause);
-        if (error.isStorageFailure()
-                && !(error.isCorrupt() && scheduled.connection.isOpen())) { // the session may have edited the schema
-            return broken(StorageException.of("using the write connection", cause));
-        }
-        SqlFailure failure = SqlFailure.conflict(
-                "the transaction was rolled back with its commit group, the batch of transactions that share its log"
-                        + " entry (" + error.message() + "); retry it");
-        scheduler.abort(scheduled, failure);
-        return failure;
-    }
-
-    private SqlFailure broken(Throwable cause) {
-        SqlFailure reported = scheduler.broken();
-        failures.accept(cause);
-        return reported;
-    }
-
-    /**
-     * Begins the transaction in the open commit group (a batch of SQL transactions), starting a group if necessary, and
-     * replays its earlier statements.
-     */
-    private LeaderTransaction beginInGroup(ScheduledTransaction scheduled) throws SqlFailure, SQLException {
-        OpenCommitGroup group = replica.openGroup();
-        if (group != null
-                && (group.isForeignKeysOff() != scheduled.foreignKeysOff
-                        || group.size() == 0 && (scheduled.exclusive || group.isExclusive()))) {
-            replica.undo(); // safe: this commit group has no finished transaction to lose
-            group = null;
-        }
-        if (group == null) {
-            group = replica.begin(millis.getAsLong(), scheduled.foreignKeysOff, scheduled.connection);
-        }
-        if (scheduled.connection.isLost()) {
-            throw SqlFailure.connectionStateLost();
-        }
-        replica.writer().limits().setAccount(scheduled.transcript.account());
-        if (scheduled.exclusive) {
-            group.makeExclusive();
-        }
-        TransactionTranscript transcript = scheduled.transcript;
-        LeaderTransaction transaction = group.begin(transcript);
-        if (group.size() > 0 || replica.position().sequence() != scheduled.readSequence) {
-            // Other transactions have written since this one read, so replay its statements to check that the results
-            // are unchanged.
-            try {
-                transaction.validate();
-            } catch (SqlFailure e) {
-                group.abandon(); // a partial replay must not stay in the group
-                throw e;
-            }
-        }
-        if (scheduled.connection.isOpen()) {
-            transcript.forgoReplay(); // a rollback does not restore settings
-        }
-        scheduled.transaction = transaction;
-        scheduled.readSequence = ScheduledTransaction.NO_SEQUENCE;
-        return transaction;
+        scheduled.finish(commits && transaction.hasChanged());
     }
 }

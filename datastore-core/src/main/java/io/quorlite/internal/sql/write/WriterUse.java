@@ -18,21 +18,20 @@ final class WriterUse {
     private static final long INTERRUPT_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final WritableReplica replica;
-    private final ReentrantLock lock;
     private final Consumer<Throwable> failures;
     private final Condition ended;
     private @Nullable ScheduledTransaction client; // null if unused or used internally
     private boolean inUse;
     private boolean wantedByLog;
+    private @Nullable Rollback dueRollback;
 
     /**
      * Creates the state of an unused connection.
      *
-     * @param failures called if a rollback fails, which leaves the connection's state unknown
+     * @param failures called under the lock if a rollback fails, which leaves the connection's state unknown
      */
     WriterUse(WritableReplica replica, ReentrantLock lock, Consumer<Throwable> failures) {
         this.replica = replica;
-        this.lock = lock;
         this.failures = failures;
         this.ended = lock.newCondition();
     }
@@ -68,27 +67,37 @@ final class WriterUse {
         void run() throws SQLException;
     }
 
-    /**
-     * Runs a rollback on the write connection. A rollback may take long, so this method releases the
-     * {@link WriteScheduler}'s reentrant lock meanwhile. The caller must therefore hold that lock exactly once.
-     */
-    void undo(Rollback undoing) {
+    /** Takes the connection for a rollback, which {@link #takeRollback} then returns. */
+    void scheduleRollback(Rollback rollback) {
         begin(null);
-        lock.unlock();
+        dueRollback = rollback;
+    }
+
+    /** Returns the scheduled rollback, which releases the connection when it is done; null if there is none. */
+    @Nullable Effect takeRollback() {
+        Rollback rollback = dueRollback;
+        dueRollback = null;
+        return rollback == null ? null : () -> run(rollback);
+    }
+
+    private Runnable run(Rollback rollback) {
         try {
             if (replica.writer().stack().isCurrent()) {
-                undoing.run();
+                rollback.run();
             } else {
-                LargeStack.run(undoing::run);
+                LargeStack.run(rollback::run);
             }
+            return this::end;
         } catch (SQLException e) {
-            failures.accept(StorageException.of("rolling back a transaction", e));
+            return () -> fail(StorageException.of("rolling back a transaction", e));
         } catch (RuntimeException | Error e) {
-            failures.accept(e);
-        } finally {
-            lock.lock();
-            end();
+            return () -> fail(e);
         }
+    }
+
+    private void fail(Throwable cause) {
+        end();
+        failures.accept(cause);
     }
 
     /** Interrupts the running client statement, if any. */

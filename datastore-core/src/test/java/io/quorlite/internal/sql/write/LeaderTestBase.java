@@ -7,6 +7,7 @@ import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqlFailure.Kind;
 import io.quorlite.internal.sql.common.WriteRejection;
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,6 +49,8 @@ abstract class LeaderTestBase {
     /** A proposed log entry, with the number of transactions in its commit group. */
     record Proposed(SqlEntry entry, int transactions, Runnable lost) {}
 
+    static final long OUTCOME_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
     @TempDir
     Path directory;
 
@@ -65,8 +69,8 @@ abstract class LeaderTestBase {
     @SuppressWarnings("NullAway.Init") // set by lead()
     LeaderTransactions transactions;
 
-    /** The clock of the commit delay. While it stands still, replication takes no time, so no group is delayed. */
-    final AtomicLong delayClock = new AtomicLong();
+    /** The scheduler's clock. While it stands still, no time limit expires, and no commit group is delayed. */
+    final AtomicLong clock = new AtomicLong();
 
     long index;
 
@@ -88,31 +92,25 @@ abstract class LeaderTestBase {
 
     private void start(String file, boolean replicatesPages) throws Exception {
         replica = Replicas.open(directory.resolve(file), () -> replicatesPages);
-        lead(TimeUnit.SECONDS.toNanos(30));
+        lead();
         write("CREATE TABLE t(a INTEGER PRIMARY KEY, b UNIQUE)");
     }
 
-    void lead(long outcomeNanosMax) {
+    void lead() {
         scheduler = new WriteScheduler(
                 replica,
                 (entry, term, lost) -> log.add(new Proposed(entry, openTransactions(), lost)),
-                outcomeNanosMax,
+                OUTCOME_NANOS_MAX,
                 failures::add,
-                new CommitDelay(delayClock::get));
+                clock::get);
         transactions =
                 new LeaderTransactions(replica, scheduler, () -> 1_790_000_000_000L, () -> refusal, failures::add);
-        scheduler.setGroupWait(Long.MAX_VALUE); // otherwise a pause of the JVM would split a commit group
         scheduler.open(1);
     }
 
     private int openTransactions() {
         OpenCommitGroup group = replica.openGroup();
         return group == null ? 0 : group.size();
-    }
-
-    /** Restores the production limit on how long finished transactions wait for others in their commit group. */
-    void limitGroupWait() {
-        scheduler.setGroupWait(WriteScheduler.GROUP_WAIT_NANOS);
     }
 
     @AfterEach
@@ -123,17 +121,17 @@ abstract class LeaderTestBase {
     }
 
     /** Runs a call and cancels it repeatedly until it fails. Asserts that nothing is proposed. */
-    void cancelled(Callable<String> call, ScheduledTransaction turn) throws Exception {
-        cancelled(clients.submit(call), turn);
+    void cancelled(Callable<String> call, ScheduledTransaction scheduled) throws Exception {
+        cancelled(clients.submit(call), scheduled);
     }
 
-    void cancelled(Future<String> endless, ScheduledTransaction turn) throws Exception {
-        cancelled(endless, turn, Kind.CANCELLED);
+    void cancelled(Future<String> endless, ScheduledTransaction scheduled) throws Exception {
+        cancelled(endless, scheduled, Kind.CANCELLED);
     }
 
-    void cancelled(Future<?> endless, ScheduledTransaction turn, Kind told) throws Exception {
+    void cancelled(Future<?> endless, ScheduledTransaction scheduled, Kind told) throws Exception {
         while (!endless.isDone()) {
-            scheduler.cancel(turn);
+            scheduler.cancel(scheduled);
             assertThat(log).isEmpty();
             Thread.sleep(1);
         }
@@ -163,23 +161,24 @@ abstract class LeaderTestBase {
     }
 
     ScheduledTransaction newTransaction() {
-        return transactions.newTransaction(new TransactionTranscript(++seed, new SessionState(0, 0)), false);
+        return newTransaction(() -> {});
+    }
+
+    synchronized ScheduledTransaction newTransaction(ReadBarrier barrier) {
+        return transactions.newTransaction(
+                new TransactionTranscript(++seed, new SessionState(0, 0)), SteppedWrite.settings(barrier));
     }
 
     /** Runs a statement in auto-commit mode. */
     List<SqlResult> autoCommit(String sql) throws SqlFailure {
-        ScheduledTransaction turn;
-        synchronized (this) {
-            turn = newTransaction();
-        }
-        return transactions.executeAndCommit(turn, sql, List.of(List.of()));
+        return transactions.executeAndCommit(newTransaction(), sql, List.of(List.of()));
     }
 
     /** Runs a statement and returns its first value, or an empty string if it has no rows. */
-    String run(ScheduledTransaction turn, String sql, Object... parameters) throws SqlFailure {
+    String run(ScheduledTransaction scheduled, String sql, Object... parameters) throws SqlFailure {
         SqlRows rows = transactions
                 .execute(
-                        turn,
+                        scheduled,
                         sql,
                         List.of(Arrays.stream(parameters).map(SqlValue::of).toList()))
                 .get(0)
@@ -191,6 +190,43 @@ abstract class LeaderTestBase {
 
     void write(String sql) throws Exception {
         commitNext(() -> autoCommit(sql));
+    }
+
+    /** Starts an auto-commit statement, and lets the idle limit of the transaction that holds the write lock expire. */
+    Future<?> preemptWith(String sql) throws InterruptedException {
+        Future<?> started = clients.submit(() -> autoCommit(sql));
+        awaitWaiting(1);
+        clock.addAndGet(WriteQueue.LONG_IDLE_NANOS);
+        return started;
+    }
+
+    /** Commits a statement after preempting the transaction that holds the write lock. */
+    void writePreempting(String sql) throws Exception {
+        Future<?> done = preemptWith(sql);
+        commit(log.take());
+        done.get();
+    }
+
+    /** Advances the clock in steps of {@code nanos} until a call has given up. */
+    void expire(Future<?> call, long nanos) throws InterruptedException {
+        while (!call.isDone()) {
+            clock.addAndGet(nanos);
+            Thread.sleep(10);
+        }
+    }
+
+    /** Starts a call and waits until the call is queued for the write lock. */
+    <T> Future<T> queued(Callable<T> call) throws InterruptedException {
+        int before = scheduler.waiting();
+        Future<T> started = clients.submit(call);
+        awaitWaiting(before + 1);
+        return started;
+    }
+
+    /** Proposes a commit group that keeps later transactions queued until the test commits it. */
+    Proposed blockQueue() throws InterruptedException {
+        clients.execute(new FutureTask<>(() -> autoCommit("INSERT INTO t(b) VALUES ('held')")));
+        return log.take();
     }
 
     interface Call {

@@ -9,8 +9,6 @@ import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqlFailure.Kind;
 import io.quorlite.internal.sql.common.WriteRejection;
-import io.quorlite.internal.sql.session.TransactionRunner;
-import io.quorlite.internal.sql.statement.SqlReaders;
 import io.quorlite.internal.sql.storage.InMemoryMember;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.testing.RealTime;
@@ -20,12 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that transactions stay atomic under cancellation, leader changes, full disks and constraint failures. */
 @RealTime
@@ -44,7 +39,7 @@ class LeaderTransactionsTest extends LeaderTestBase {
                 thinker,
                 "INSERT INTO t(b) WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < (SELECT n FROM n))"
                         + " SELECT max(i) FROM c");
-        write("UPDATE n SET n = 1000000000000");
+        writePreempting("UPDATE n SET n = 1000000000000");
         cancelled(() -> run(thinker, "SELECT 1"), thinker);
         Future<?> committed = clients.submit(() -> {
             transactions.commit(thinker);
@@ -64,7 +59,7 @@ class LeaderTransactionsTest extends LeaderTestBase {
                 thinker,
                 "INSERT INTO t(b) WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < (SELECT n FROM n))"
                         + " SELECT max(i) FROM c");
-        write("UPDATE n SET n = 1000000000000");
+        writePreempting("UPDATE n SET n = 1000000000000");
         CountDownLatch repeating = new CountDownLatch(1);
         replica.writer().connection().addUpdateListener((type, database, table, row) -> repeating.countDown());
         Future<String> repeated = clients.submit(() -> run(thinker, "SELECT 1"));
@@ -125,7 +120,7 @@ class LeaderTransactionsTest extends LeaderTestBase {
         ScheduledTransaction thinker = newTransaction();
         run(thinker, "INSERT OR ROLLBACK INTO t(b) VALUES ('x')");
         run(thinker, "INSERT INTO t(b) VALUES ('stray')");
-        Future<?> others = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('x')"));
+        Future<?> others = preemptWith("INSERT INTO t(b) VALUES ('x')");
         Proposed before = log.take();
         Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('y')"));
         awaitWaiting(1);
@@ -142,12 +137,14 @@ class LeaderTransactionsTest extends LeaderTestBase {
 
     @Test
     void cancelledStatementKeepsTransactionOpen() throws Exception {
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t(b) VALUES ('kept')");
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "INSERT INTO t(b) VALUES ('kept')");
         cancelled(
-                () -> run(turn, "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"),
-                turn);
-        commitNext(() -> transactions.commit(turn));
+                () -> run(
+                        scheduled,
+                        "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"),
+                scheduled);
+        commitNext(() -> transactions.commit(scheduled));
         assertThat(rows("SELECT b FROM t")).containsExactly("kept");
     }
 
@@ -156,10 +153,10 @@ class LeaderTransactionsTest extends LeaderTestBase {
         write("INSERT INTO t(b) VALUES (1), (2)");
         refusal = new WriteRejection("the disk is full", false);
         assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (3)")).hasMessage("the disk is full");
-        ScheduledTransaction turn = newTransaction();
-        assertThatThrownBy(() -> run(turn, "UPDATE t SET b = 3")).hasMessage("the disk is full");
-        run(turn, "DELETE FROM t WHERE b = 1");
-        commitNext(() -> transactions.commit(turn));
+        ScheduledTransaction scheduled = newTransaction();
+        assertThatThrownBy(() -> run(scheduled, "UPDATE t SET b = 3")).hasMessage("the disk is full");
+        run(scheduled, "DELETE FROM t WHERE b = 1");
+        commitNext(() -> transactions.commit(scheduled));
         assertThat(rows("SELECT b FROM t")).containsExactly("2");
     }
 
@@ -172,17 +169,17 @@ class LeaderTransactionsTest extends LeaderTestBase {
                 () -> 0,
                 () -> looks.incrementAndGet() < 5 ? null : new WriteRejection("the disk is full", false),
                 InMemoryMember::fail);
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t(b) VALUES ('kept')");
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "INSERT INTO t(b) VALUES ('kept')");
 
-        assertThatThrownBy(() -> run(turn, ENDLESS_INSERT)).hasMessage("the disk is full");
+        assertThatThrownBy(() -> run(scheduled, ENDLESS_INSERT)).hasMessage("the disk is full");
 
         assertThat(run(
-                        turn,
+                        scheduled,
                         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 100000)"
                                 + " SELECT max(i) || ' ' || (SELECT b FROM t) FROM n"))
                 .isEqualTo("100000 kept");
-        commitNext(() -> transactions.commit(turn));
+        commitNext(() -> transactions.commit(scheduled));
         assertThat(rows("SELECT b FROM t")).containsExactly("kept");
     }
 
@@ -193,11 +190,11 @@ class LeaderTransactionsTest extends LeaderTestBase {
     @Test
     void deferredConstraintViolationFailsOnlyItsTransaction() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t(b) VALUES ('mine')");
-        run(turn, "PRAGMA defer_foreign_keys = ON");
-        run(turn, "INSERT INTO c VALUES (99)");
-        assertThatThrownBy(() -> commitNext(() -> transactions.commit(turn)))
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "INSERT INTO t(b) VALUES ('mine')");
+        run(scheduled, "PRAGMA defer_foreign_keys = ON");
+        run(scheduled, "INSERT INTO c VALUES (99)");
+        assertThatThrownBy(() -> commitNext(() -> transactions.commit(scheduled)))
                 .cause()
                 .hasMessage("FOREIGN KEY constraint failed");
         assertThat(rows("SELECT * FROM t, c")).isEmpty();
@@ -226,16 +223,16 @@ class LeaderTransactionsTest extends LeaderTestBase {
             return null;
         });
         awaitWaiting(2);
-        Future<?> deletes = clients.submit(() -> autoCommit("DELETE FROM t WHERE a = 1"));
+        Future<?> deletes = clients.submit(() -> autoCommit("INSERT INTO c VALUES (1)"));
         awaitWaiting(3);
 
         commit(before);
         held.get();
         commit(log.take());
         first.get();
-        assertThatThrownBy(deletes::get).cause().hasMessage("FOREIGN KEY constraint failed");
         commit(log.take());
         defers.get();
+        assertThatThrownBy(deletes::get).cause().hasMessage("FOREIGN KEY constraint failed");
         assertThat(rows("SELECT a FROM t")).containsExactly("2", "3");
         assertFollowerMatches();
     }
@@ -243,12 +240,13 @@ class LeaderTransactionsTest extends LeaderTestBase {
     @Test
     void describingDeferForeignKeysHasNoEffect() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t VALUES (1, 1)");
-        assertThat(transactions.describe(turn, "PRAGMA defer_foreign_keys = ON"))
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "INSERT INTO t VALUES (1, 1)");
+        assertThat(transactions.describe(scheduled, "PRAGMA defer_foreign_keys = ON"))
                 .isEqualTo(new Description(0, List.of()));
-        assertThatThrownBy(() -> run(turn, "INSERT INTO c VALUES (9)")).hasMessage("FOREIGN KEY constraint failed");
-        commitNext(() -> transactions.commit(turn));
+        assertThatThrownBy(() -> run(scheduled, "INSERT INTO c VALUES (9)"))
+                .hasMessage("FOREIGN KEY constraint failed");
+        commitNext(() -> transactions.commit(scheduled));
         assertFollowerMatches();
     }
 
@@ -259,14 +257,15 @@ class LeaderTransactionsTest extends LeaderTestBase {
     void rejectionAfterDeferForeignKeysPreservesEarlierResults() throws Exception {
         replicateStatements();
         write("CREATE TABLE c(t REFERENCES t)");
-        ScheduledTransaction turn = newTransaction();
-        assertThatThrownBy(() -> run(turn, "INSERT INTO c VALUES (9)")).hasMessage("FOREIGN KEY constraint failed");
-        run(turn, "PRAGMA defer_foreign_keys = ON");
-        run(turn, "INSERT INTO c VALUES (1)");
-        assertThatThrownBy(() -> run(turn, "INSERT INTO t(a) VALUES (" + Long.MAX_VALUE + ")"))
+        ScheduledTransaction scheduled = newTransaction();
+        assertThatThrownBy(() -> run(scheduled, "INSERT INTO c VALUES (9)"))
+                .hasMessage("FOREIGN KEY constraint failed");
+        run(scheduled, "PRAGMA defer_foreign_keys = ON");
+        run(scheduled, "INSERT INTO c VALUES (1)");
+        assertThatThrownBy(() -> run(scheduled, "INSERT INTO t(a) VALUES (" + Long.MAX_VALUE + ")"))
                 .satisfies(kind(Kind.REFUSED));
-        run(turn, "INSERT INTO t VALUES (1, 1)");
-        commitNext(() -> transactions.commit(turn));
+        run(scheduled, "INSERT INTO t VALUES (1, 1)");
+        commitNext(() -> transactions.commit(scheduled));
         assertThat(rows("SELECT t FROM c")).containsExactly("1");
         assertFollowerMatches();
     }
@@ -274,12 +273,12 @@ class LeaderTransactionsTest extends LeaderTestBase {
     @Test
     void insertOrRollbackDiscardsWholeTransaction() throws Exception {
         write("INSERT INTO t(b) VALUES (1)");
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t(b) VALUES (2)");
-        assertThatThrownBy(() -> run(turn, "INSERT OR ROLLBACK INTO t(b) VALUES (1)"))
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "INSERT INTO t(b) VALUES (2)");
+        assertThatThrownBy(() -> run(scheduled, "INSERT OR ROLLBACK INTO t(b) VALUES (1)"))
                 .hasMessage("UNIQUE constraint failed: t.b");
-        assertThatThrownBy(() -> run(turn, "SELECT 1")).satisfies(kind(Kind.ENDED));
-        transactions.rollback(turn);
+        assertThatThrownBy(() -> run(scheduled, "SELECT 1")).satisfies(kind(Kind.ENDED));
+        transactions.rollback(scheduled);
         assertThat(rows("SELECT b FROM t")).containsExactly("1");
     }
 
@@ -304,88 +303,19 @@ class LeaderTransactionsTest extends LeaderTestBase {
         assertThat(log).isEmpty();
     }
 
-    /** A read barrier would cost a quorum round trip for a snapshot that is never read. */
-    @Test
-    void transactionStartingWithWriteSkipsReadBarrier() throws Exception {
-        try (SqlReaders readers = replica.newReaders();
-                TransactionRunner session = session(readers, () -> {
-                    throw new AssertionError("asked for a state to read");
-                })) {
-            session.execute("BEGIN", List.of(List.of()));
-            session.execute("INSERT INTO t(b) VALUES (1)", List.of(List.of()));
-            commitNext(session::commit);
-        }
-        assertThat(rows("SELECT b FROM t")).containsExactly("1");
-    }
-
-    private TransactionRunner session(SqlReaders readers, ReadBarrier barrier) {
-        return new TransactionRunner(readers, transactions, barrier, () -> 0, () -> 7);
-    }
-
-    /** A transaction with changes learns of a new leader from the log. One without changes needs a read barrier. */
-    @ParameterizedTest
-    @ValueSource(strings = {"BEGIN IMMEDIATE; SELECT count(*) FROM sqlite_schema; COMMIT", "INSERT INTO u VALUES (1)"})
-    void deposedLeaderReportsConflictInsteadOfStaleResult(String texts) throws Exception {
-        ReadBarrier barrier = () -> {
-            try {
-                apply(foreignCommitGroup("CREATE TABLE u(x)"), 2);
-            } catch (Exception e) {
-                throw new AssertionError(e);
-            }
-        };
-        try (SqlReaders readers = replica.newReaders();
-                TransactionRunner session = session(readers, barrier)) {
-            String[] statements = texts.split("; ");
-            int last = statements.length - 1;
-            for (int i = 0; i < last; i++) {
-                session.execute(statements[i], List.of(List.of()));
-            }
-            assertThatThrownBy(() -> session.execute(statements[last], List.of(List.of())))
-                    .satisfies(kind(Kind.CONFLICT));
-            assertThat(session.inTransaction()).isFalse();
-        }
-    }
-
     /** A timeout cancels repeatedly, so it would also cancel a read barrier that follows the interrupted statement. */
     @Test
     void cancelledWriteThatEndsItsTransactionIsReportedAsCancelled() throws Exception {
         ReadBarrier cancelledBarrier = () -> {
             throw SqlFailure.cancelled();
         };
-        ScheduledTransaction scheduled = newTransaction();
-        scheduled.barrier = cancelledBarrier;
+        ScheduledTransaction scheduled = newTransaction(cancelledBarrier);
         run(scheduled, "INSERT INTO t(b) VALUES ('first')");
         scheduled.transcript.forgoReplay();
 
         cancelled(() -> run(scheduled, ENDLESS_INSERT), scheduled);
 
         assertThat(transactions.isOver(scheduled)).isTrue();
-    }
-
-    @Test
-    void usesReadBarrierOnlyForTransactionsWithoutLogEntry() throws Exception {
-        AtomicInteger asked = new AtomicInteger();
-        try (SqlReaders readers = replica.newReaders();
-                TransactionRunner session = session(readers, asked::incrementAndGet)) {
-            session.begin(true);
-            session.execute("SELECT count(*) FROM t", List.of(List.of()));
-            session.commit();
-            assertThat(asked).hasValue(1);
-            assertThatThrownBy(() -> session.execute("INSERT INTO u VALUES (1)", List.of(List.of())))
-                    .hasMessage("no such table: u");
-            assertThat(asked).hasValue(2);
-            commitNext(() -> session.execute("INSERT INTO t(b) VALUES (1)", List.of(List.of())));
-            assertThat(asked).as("the log has told it").hasValue(2);
-        }
-    }
-
-    /** A replay after other inserts would produce a different rowid, and so a conflict. */
-    @Test
-    void returningRowidRaisesIdleLimit() throws Exception {
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t(b) VALUES (3)");
-        assertThat(turn.idleLimitNanos).isGreaterThanOrEqualTo(ScheduledTransaction.LONG_IDLE_NANOS);
-        transactions.rollback(turn);
     }
 
     /** The statement fitted on the disk, but its chunks in the Raft log would take the space that the key-value store needs. */
@@ -404,7 +334,7 @@ class LeaderTransactionsTest extends LeaderTestBase {
                 return false;
             }
         });
-        lead(TimeUnit.SECONDS.toNanos(30));
+        lead();
         Future<?> large = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES (randomblob(1000000))"));
         Proposed first = log.take();
 

@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.command.SqlStatement.SessionState;
+import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.TableDump;
 import io.quorlite.internal.sql.storage.OpenDatabase;
@@ -18,10 +19,10 @@ public final class SteppedWrite {
         UNKNOWN
     }
 
-    private final ScheduledTransaction turn;
+    private final ScheduledTransaction scheduled;
 
-    private SteppedWrite(ScheduledTransaction turn) {
-        this.turn = turn;
+    private SteppedWrite(ScheduledTransaction scheduled) {
+        this.scheduled = scheduled;
     }
 
     /** Runs the statements and starts the commit. Returns null if that is not possible, for example on a follower. */
@@ -31,13 +32,13 @@ public final class SteppedWrite {
             if (open.replica().openGroup() != null) {
                 return null; // it would block on the write lock
             }
-            ScheduledTransaction turn =
-                    open.leader().newTransaction(new TransactionTranscript(seed, new SessionState(0, 0)), false);
+            ScheduledTransaction scheduled = open.leader()
+                    .newTransaction(new TransactionTranscript(seed, new SessionState(0, 0)), settings(() -> {}));
             for (String sql : statements) {
-                open.leader().execute(turn, sql, List.of(List.of()));
+                open.leader().execute(scheduled, sql, List.of(List.of()));
             }
-            open.leader().end(turn, true);
-            return new SteppedWrite(turn);
+            open.leader().end(scheduled, true);
+            return new SteppedWrite(scheduled);
         } catch (SqlFailure notLeading) {
             return null;
         } finally {
@@ -45,9 +46,15 @@ public final class SteppedWrite {
         }
     }
 
+    /** Returns the settings of an ordinary transaction that begins with a write. */
+    static ScheduledTransaction.Settings settings(ReadBarrier barrier) {
+        return new ScheduledTransaction.Settings(
+                new DedicatedConnection(), barrier, ScheduledTransaction.NO_SEQUENCE, false, false, false);
+    }
+
     public End end() {
-        SqlFailure refused = turn.commitFailure;
-        if (!turn.settled) {
+        SqlFailure refused = scheduled.failure();
+        if (scheduled.awaitsOutcome()) {
             return End.OPEN;
         }
         return refused == null ? End.KEPT : refused.kind() == SqlFailure.Kind.CONFLICT ? End.LOST : End.UNKNOWN;

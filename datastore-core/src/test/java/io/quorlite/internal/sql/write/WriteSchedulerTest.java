@@ -154,7 +154,7 @@ class WriteSchedulerTest extends LeaderTestBase {
     void delayedGroupIsProposedIfNoWriterReturns() throws Exception {
         Future<?> early = delayedWriter();
 
-        delayClock.addAndGet(CommitDelay.NANOS_MAX);
+        clock.addAndGet(CommitDelay.NANOS_MAX);
 
         commit(log.take());
         early.get();
@@ -182,7 +182,7 @@ class WriteSchedulerTest extends LeaderTestBase {
             return null;
         });
         awaitWaiting(1);
-        delayClock.addAndGet(TimeUnit.MILLISECONDS.toNanos(1));
+        clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(1));
         commit(alone);
         first.get();
         ended.await();
@@ -234,7 +234,6 @@ class WriteSchedulerTest extends LeaderTestBase {
         Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('first')"));
         awaitWaiting(1);
         ScheduledTransaction last = newTransaction();
-        last.allowIdle(ScheduledTransaction.IDLE_NANOS_MAX);
         Future<?> thinks = clients.submit(() -> run(last, "INSERT INTO t(b) VALUES ('last')"));
         awaitWaiting(2);
         commit(before);
@@ -254,7 +253,7 @@ class WriteSchedulerTest extends LeaderTestBase {
             assertFollowerMatches();
             return;
         }
-        limitGroupWait();
+        clock.addAndGet(WriteQueue.GROUP_WAIT_NANOS);
         assertThatThrownBy(first::get).hasCauseInstanceOf(SqlFailure.class);
         assertThatThrownBy(waits::get).hasCauseInstanceOf(SqlFailure.class);
         scheduler.close();
@@ -273,50 +272,15 @@ class WriteSchedulerTest extends LeaderTestBase {
                 (round, term, lost) -> {
                     throw new OutOfMemoryError("made by a test");
                 },
-                TimeUnit.SECONDS.toNanos(30),
-                failures::add);
+                OUTCOME_NANOS_MAX,
+                failures::add,
+                clock::get);
         transactions = new LeaderTransactions(replica, scheduler, () -> 0, () -> null, failures::add);
         scheduler.open(1);
         assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (1)")).satisfies(kind(Kind.OUTCOME_UNKNOWN));
         assertThat(failures).hasOnlyElementsOfType(OutOfMemoryError.class).hasSize(1);
         failures.clear();
         assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (2)")).satisfies(kind(Kind.UNAVAILABLE));
-    }
-
-    /** A duplicate-key error would be wrong if the conflicting row were then not committed. */
-    @Test
-    void constraintErrorWaitsForCommitOfConflictingRow() throws Exception {
-        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('held')"));
-        Proposed before = log.take();
-        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('x')"));
-        awaitWaiting(1);
-        Future<?> second = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('x')"));
-        awaitWaiting(2);
-        commit(before);
-        held.get();
-        Proposed round = log.take();
-        assertThat(second.isDone()).isFalse();
-        commit(round);
-        first.get();
-        assertThatThrownBy(second::get).cause().hasMessage("UNIQUE constraint failed: t.b");
-    }
-
-    /** The client makes no further call, and would trust an error caused by a row that is never committed. */
-    @Test
-    void rollbackErrorWaitsForOutcomeOfConflictingRow() throws Exception {
-        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('held')"));
-        Proposed before = log.take();
-        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('x')"));
-        awaitWaiting(1);
-        ScheduledTransaction ends = newTransaction();
-        Future<?> second = clients.submit(() -> run(ends, "INSERT OR ROLLBACK INTO t(b) VALUES ('x')"));
-        awaitWaiting(2);
-        commit(before);
-        held.get();
-        Proposed round = log.take();
-        round.lost().run();
-        assertThatThrownBy(first::get).cause().satisfies(kind(Kind.CONFLICT));
-        assertThatThrownBy(second::get).cause().satisfies(kind(Kind.CONFLICT));
     }
 
     @Test
@@ -355,246 +319,25 @@ class WriteSchedulerTest extends LeaderTestBase {
     }
 
     @Test
-    void preemptsIdleTransactionAndReplaysItUnlessItsReadsChanged() throws Exception {
-        write("INSERT INTO t VALUES (1, 10), (2, 20)");
-        ScheduledTransaction thinker = newTransaction();
-        assertThat(run(thinker, "SELECT b FROM t WHERE a = 1")).isEqualTo("10");
-        run(thinker, "UPDATE t SET b = b + 1 WHERE a = 1 RETURNING random()");
-        write("UPDATE t SET b = 21 WHERE a = 2");
-        run(thinker, "UPDATE t SET b = b * 2 WHERE a = 1");
-        commitNext(() -> transactions.commit(thinker));
-        assertThat(rows("SELECT b FROM t")).containsExactly("22", "21");
-
-        ScheduledTransaction late = newTransaction();
-        assertThat(run(late, "SELECT b FROM t WHERE a = 2")).isEqualTo("21");
-        write("UPDATE t SET b = 30 WHERE a = 2");
-        assertThatThrownBy(() -> run(late, "UPDATE t SET b = 22 WHERE a = 2")).satisfies(kind(Kind.CONFLICT));
-        assertThat(rows("SELECT b FROM t")).containsExactly("22", "30");
-    }
-
-    /** A finished transaction does not wait for a slow statement of the next transaction in its commit group. */
-    @Test
-    void proposesGroupWithoutSlowTransaction() throws Exception {
-        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('held')"));
-        Proposed before = log.take();
-        Future<?> quick = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('quick')"));
-        awaitWaiting(1);
-        ScheduledTransaction slow = newTransaction();
-        Future<String> endless = clients.submit(() -> {
-            run(slow, "INSERT INTO t(b) VALUES ('slow')");
-            limitGroupWait();
-            return run(slow, "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n");
-        });
-        awaitWaiting(2);
-        commit(before);
-        held.get();
-        Proposed left = log.take();
-        assertThat(left.transactions()).isEqualTo(1);
-        commit(left);
-        quick.get();
-
-        cancelled(endless, slow);
-        commitNext(() -> transactions.commit(slow));
-        assertThat(rows("SELECT b FROM t")).containsExactly("held", "quick", "slow");
-        assertFollowerMatches();
-    }
-
-    /**
-     * The preempted transaction resumes first after that group, because it has already waited for the write lock once.
-     */
-    @Test
-    void proposesGroupWithoutTransactionThatHasLongIdleLimit() throws Exception {
-        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('held')"));
-        Proposed before = log.take();
-        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('first')"));
-        awaitWaiting(1);
-        Future<?> second = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('second')"));
-        awaitWaiting(2);
-        ScheduledTransaction thinker = newTransaction();
-        thinker.allowIdle(ScheduledTransaction.IDLE_NANOS_MAX);
-        Future<String> thinks = clients.submit(() -> run(thinker, "SELECT count(*) FROM t"));
-        awaitWaiting(3);
-        commit(before);
-        held.get();
-        assertThat(thinks.get()).isEqualTo("3");
-        first.cancel(true); // removes the waiter that monitors the group's deadline
-        limitGroupWait();
-        Future<?> next = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('next')"));
-        Proposed left = log.take();
-        assertThat(left.transactions()).isEqualTo(2);
-        Future<String> goesOn =
-                clients.submit(() -> run(thinker, "INSERT INTO t(b) SELECT count(*) FROM t RETURNING b"));
-        commit(left);
-        second.get();
-        assertThat(goesOn.get()).isEqualTo("3");
-        Future<?> ends = clients.submit(() -> {
-            transactions.commit(thinker);
-            return null;
-        });
-        Proposed resumed = log.take();
-        commit(resumed);
-        ends.get();
-        if (resumed.transactions() == 1) { // the next transaction missed that group
-            commit(log.take());
-        }
-        next.get();
-        assertThat(rows("SELECT b FROM t")).containsExactly("held", "first", "second", "3", "next");
-        assertFollowerMatches();
-    }
-
-    /** The write connection would otherwise be idle between every two of its statements. */
-    @Test
-    void preemptsKnownSlowClientImmediately() throws Exception {
-        write("INSERT INTO t VALUES (1, 10)");
-        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('held')"));
-        Proposed before = log.take();
-        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('first')"));
-        awaitWaiting(1);
-        ClientHistory pace = new ClientHistory();
-        pace.pauseNanos = TimeUnit.HOURS.toNanos(1);
-        ScheduledTransaction slow = newTransaction();
-        slow.setClientHistory(pace);
-        Future<String> updated = clients.submit(() -> run(slow, "UPDATE t SET b = b + 1 WHERE a = 1 RETURNING b"));
-        awaitWaiting(2);
-        commit(before);
-        held.get();
-        while (!updated.isDone() && log.isEmpty()) {
-            Thread.sleep(1);
-        }
-        assertThat(slow.transaction).as("others are done, and wait for it").isNull();
-        commit(log.take());
-        first.get();
-        assertThat(updated.get()).isEqualTo("11");
-
-        run(slow, "UPDATE t SET b = b * 2 WHERE a = 1");
-        assertThat(slow.transaction).as("nobody waits").isNotNull();
-        commitNext(() -> transactions.commit(slow));
-        assertThat(rows("SELECT b FROM t")).containsExactly("22", "held", "first");
-        assertFollowerMatches();
-    }
-
-    /** Otherwise the client's retries might never succeed. */
-    @Test
-    void conflictRaisesIdleLimitOfFollowingTransactions() throws Exception {
-        ClientHistory pace = new ClientHistory();
-        ScheduledTransaction late = newTransaction();
-        late.setClientHistory(pace);
-        assertThat(run(late, "SELECT count(*) FROM t")).isEqualTo("0");
-        write("INSERT INTO t(b) VALUES (1)");
-        assertThatThrownBy(() -> run(late, "UPDATE t SET b = 2")).satisfies(kind(Kind.CONFLICT));
-        for (int i = 0; i < ClientHistory.CONTENDED_TRANSACTIONS; i++) {
-            ScheduledTransaction again = newTransaction();
-            again.setClientHistory(pace);
-            assertThat(again.idleLimitNanos).isEqualTo(ScheduledTransaction.LONG_IDLE_NANOS);
-        }
-        ScheduledTransaction next = newTransaction();
-        next.setClientHistory(pace);
-        assertThat(next.idleLimitNanos).isEqualTo(ScheduledTransaction.IDLE_NANOS);
-    }
-
-    @Test
-    void nextWaiterMonitorsLockHolderAfterFirstLeavesQueue() throws Exception {
-        ScheduledTransaction forgotten = newTransaction();
-        forgotten.allowIdle(ScheduledTransaction.IDLE_NANOS_MAX);
-        run(forgotten, "INSERT INTO t(b) VALUES ('forgotten')");
-        ScheduledTransaction first = newTransaction();
-        Future<String> cancelled = clients.submit(() -> run(first, "SELECT 1"));
-        awaitWaiting(1);
-        Future<?> interrupted = clients.submit(() -> autoCommit("SELECT 1"));
-        awaitWaiting(2);
-        Future<?> last = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('last')"));
-        awaitWaiting(3);
-        cancelled(cancelled, first);
-        interrupted.cancel(true);
-        while (scheduler.waiting() > 1) {
-            Thread.sleep(1);
-        }
-        forgotten.idleLimitNanos = 0; // as if it had been idle for long
-        commit(log.take());
-        last.get();
-        assertThat(rows("SELECT b FROM t")).containsExactly("last");
-    }
-
-    @Test
     void transactionWithUnknownOutcomeMayStillCommit() throws Exception {
-        lead(TimeUnit.MILLISECONDS.toNanos(20));
-        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES ('late')")).satisfies(kind(Kind.OUTCOME_UNKNOWN));
+        Future<?> late = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('late')"));
+        Proposed proposed = log.take();
+        expire(late, OUTCOME_NANOS_MAX);
+        assertThatThrownBy(late::get).cause().satisfies(kind(Kind.OUTCOME_UNKNOWN));
         scheduler.close();
-        commit(log.take());
+        commit(proposed);
         assertThat(rows("SELECT b FROM t")).containsExactly("late");
         assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (1)")).satisfies(kind(Kind.CONFLICT));
     }
 
-    /** A rolled-back transaction cannot have been committed; only its reads are in doubt. */
     @Test
-    void rollbackReportsConflictInsteadOfUnknownOutcome() throws Exception {
-        lead(TimeUnit.MILLISECONDS.toNanos(200));
-        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('held')"));
-        Proposed before = log.take();
-        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('first')"));
-        awaitWaiting(1);
-        ScheduledTransaction undone = newTransaction();
-        Future<?> second = clients.submit(() -> {
-            run(undone, "INSERT INTO t(b) VALUES ('undone')");
-            transactions.rollback(undone);
-            return null;
-        });
-        awaitWaiting(2);
-        commit(before);
-        assertThatThrownBy(first::get).cause().satisfies(kind(Kind.OUTCOME_UNKNOWN));
-        assertThatThrownBy(second::get).cause().satisfies(kind(Kind.CONFLICT));
-        held.cancel(true);
-    }
+    void queuedTransactionGivesUpIfReplicationStalls() throws Exception {
+        blockQueue();
+        Future<?> waits = queued(() -> autoCommit("INSERT INTO t(b) VALUES ('waits')"));
 
-    /** A preempted transaction has nothing to roll back, and it does not matter that its reads have changed. */
-    @Test
-    void rollbackOfPreemptedTransactionNeedsNoWriteLock() throws Exception {
-        write("INSERT INTO t VALUES (1, 10)");
-        ScheduledTransaction thinker = newTransaction();
-        run(thinker, "UPDATE t SET b = b + 1 WHERE a = 1 RETURNING b");
-        write("UPDATE t SET b = 20 WHERE a = 1");
-        ScheduledTransaction other = newTransaction();
-        other.allowIdle(ScheduledTransaction.IDLE_NANOS_MAX);
-        run(other, "SELECT 1");
-        transactions.rollback(thinker);
-        assertThat(other.transaction).isNotNull();
-        transactions.rollback(other);
-    }
+        clock.addAndGet(TimeUnit.SECONDS.toNanos(10));
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void rollbackReportsWhetherDataItReadWasLost(boolean lost) throws Exception {
-        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('held')"));
-        Proposed before = log.take();
-        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('first')"));
-        awaitWaiting(1);
-        ScheduledTransaction thinker = newTransaction();
-        Future<String> saw = clients.submit(() -> run(thinker, "SELECT count(*) FROM t"));
-        awaitWaiting(2);
-        Future<?> next = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('next')"));
-        awaitWaiting(3);
-        commit(before);
-        held.get();
-        Proposed round = log.take();
-        saw.get();
-        Future<?> undone = clients.submit(() -> {
-            transactions.rollback(thinker);
-            return null;
-        });
-        while (!thinker.ended) {
-            Thread.sleep(1);
-        }
-        assertThat(undone.isDone()).as("told before the log has decided").isFalse();
-        if (lost) {
-            round.lost().run();
-            assertThatThrownBy(first::get).cause().satisfies(kind(Kind.CONFLICT));
-            assertThatThrownBy(undone::get).cause().satisfies(kind(Kind.CONFLICT));
-        } else {
-            commit(round);
-            first.get();
-            undone.get();
-        }
-        next.cancel(true);
+        assertThatThrownBy(waits::get).cause().satisfies(kind(Kind.CONFLICT)).hasMessageContaining("no progress");
     }
 
     @Test

@@ -26,12 +26,12 @@ class WriterErrorsTest extends LeaderTestBase {
                 "SAVEPOINT '_quorlite'"
             })
     void rejectsReservedSavepointInAnyQuoting(String sql) throws Exception {
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t(b) VALUES ('kept')");
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "INSERT INTO t(b) VALUES ('kept')");
 
-        assertThatThrownBy(() -> run(turn, sql)).satisfies(kind(Kind.REFUSED));
+        assertThatThrownBy(() -> run(scheduled, sql)).satisfies(kind(Kind.REFUSED));
 
-        commitNext(() -> transactions.commit(turn));
+        commitNext(() -> transactions.commit(scheduled));
         assertThat(rows("SELECT b FROM t")).containsExactly("kept");
         assertFollowerMatches();
     }
@@ -49,17 +49,17 @@ class WriterErrorsTest extends LeaderTestBase {
                 "CREATE TRIGGER g BEFORE INSERT ON main.f5_idx BEGIN SELECT raise(ABORT, 'no'); END"
             })
     void rejectsSchemaChangeOfShadowTable(String sql) throws Exception {
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "CREATE VIRTUAL TABLE f4 USING fts4(x)");
-        run(turn, "CREATE VIRTUAL TABLE f5 USING FTS5(x)");
-        run(turn, "CREATE VIRTUAL TABLE r USING rtree(id, a, b)");
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "CREATE VIRTUAL TABLE f4 USING fts4(x)");
+        run(scheduled, "CREATE VIRTUAL TABLE f5 USING FTS5(x)");
+        run(scheduled, "CREATE VIRTUAL TABLE r USING rtree(id, a, b)");
 
-        assertThatThrownBy(() -> run(turn, sql)).satisfies(kind(Kind.REFUSED));
+        assertThatThrownBy(() -> run(scheduled, sql)).satisfies(kind(Kind.REFUSED));
 
-        run(turn, "CREATE TABLE f4_data(a)"); // that suffix is a shadow table only for FTS5
-        run(turn, "DROP TABLE f4_data");
-        run(turn, "ALTER TABLE f5 RENAME TO renamed");
-        run(turn, "DROP TABLE f4");
+        run(scheduled, "CREATE TABLE f4_data(a)"); // that suffix is a shadow table only for FTS5
+        run(scheduled, "DROP TABLE f4_data");
+        run(scheduled, "ALTER TABLE f5 RENAME TO renamed");
+        run(scheduled, "DROP TABLE f4");
     }
 
     /** The write would crash the process. */
@@ -79,11 +79,11 @@ class WriterErrorsTest extends LeaderTestBase {
     void failsWriteToBrokenFullTextIndexBeforeProposingIt(String moduleAndTable) throws Exception {
         write("CREATE VIRTUAL TABLE ft USING " + moduleAndTable.substring(0, 4) + "(x)");
         changeAsVersion02("DROP TABLE " + moduleAndTable.substring(5));
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t(b) VALUES ('lost')");
-        run(turn, "INSERT INTO ft VALUES ('a b')");
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "INSERT INTO t(b) VALUES ('lost')");
+        run(scheduled, "INSERT INTO ft VALUES ('a b')");
 
-        assertThatThrownBy(() -> transactions.end(turn, true)).satisfies(kind(Kind.STATEMENT));
+        assertThatThrownBy(() -> transactions.end(scheduled, true)).satisfies(kind(Kind.STATEMENT));
 
         assertThat(log).isEmpty();
         write("DROP TABLE ft");
@@ -116,12 +116,13 @@ class WriterErrorsTest extends LeaderTestBase {
         write("UPDATE t SET a = 9223372036854775807");
         write("CREATE TABLE counter(a INTEGER PRIMARY KEY AUTOINCREMENT)");
         write("INSERT INTO sqlite_sequence VALUES ('counter', 9223372036854775807)"); // the next INSERT causes a replay
-        ScheduledTransaction turn = newTransaction();
-        run(turn, "INSERT INTO t(b) VALUES ('random') RETURNING a");
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "INSERT INTO t(b) VALUES ('random') RETURNING a");
 
-        assertThatThrownBy(() -> run(turn, "INSERT INTO counter VALUES (NULL)")).satisfies(kind(Kind.CONFLICT));
+        assertThatThrownBy(() -> run(scheduled, "INSERT INTO counter VALUES (NULL)"))
+                .satisfies(kind(Kind.CONFLICT));
 
-        assertThat(transactions.isOver(turn)).isTrue();
+        assertThat(transactions.isOver(scheduled)).isTrue();
         write("INSERT INTO t VALUES (1, 'next')");
         assertThat(rows("SELECT b FROM t ORDER BY a")).containsExactly("next", "last");
         assertFollowerMatches();
