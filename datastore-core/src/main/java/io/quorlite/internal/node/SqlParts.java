@@ -74,6 +74,7 @@ public record SqlParts(
                         failure::stop,
                         health.applySpace(),
                         () -> version.isAtLeast(0, 3),
+                        () -> version.isAtLeast(0, 4),
                         extensions(config.sqlOptions())));
         all.quota().set(config.sqlQuotaBytes());
         SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());

@@ -156,7 +156,7 @@ public final class TransactionState {
                 if (wanted != null) {
                     setForeignKeys(wanted);
                 }
-                yield pragma.result(effective().foreignKeys());
+                yield pragma.foreignKeysResult(session, effective());
             }
             case QUERY_ONLY -> {
                 if (wanted != null && wanted != queryOnly) {

@@ -10,7 +10,8 @@ package io.quorlite.jdbc.session;
  * @param foreignKeys whether foreign keys are enforced. If false, the transaction is committed alone instead of sharing
  *     a Raft log entry with others, because the setting applies to all transactions in an entry
  * @param guardDrops whether the transaction fails with {@link Condition#REFUSED} if the {@code ON DELETE} actions of a
- *     {@code DROP TABLE} affect a table that is not dropped too. Set for clients that have not asked for foreign keys
+ *     {@code DROP TABLE} affect a table that is not dropped too. Set for clients that have not asked for foreign keys.
+ *     Such a transaction runs without foreign keys if the database has {@code PRAGMA quorlite_foreign_keys} off
  */
 public record Transaction(
         boolean immediate, boolean readOnly, ReadLevel reads, boolean foreignKeys, boolean guardDrops) {

@@ -5,6 +5,7 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.shell.Names;
 import io.quorlite.agent.shell.SqlErrors;
+import io.quorlite.internal.sql.statement.DatabaseForeignKeys;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabasePages;
@@ -78,7 +79,7 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     /**
-     * Opens a SQLite file for import, and checks its integrity and foreign keys.
+     * Opens a SQLite file for import, and checks its integrity. Checks its foreign keys too, unless it was exported from a database that has them off.
      *
      * @param temp the directory for temporary copies of the file
      * @param hasTempSpace tests whether {@code temp} has space for the given number of bytes
@@ -103,7 +104,7 @@ public final class SqliteFile implements AutoCloseable {
         try {
             opened = new SqliteFile(file, temp, hasTempSpace);
             opened.requireIntact();
-            if (checksForeignKeys) {
+            if (checksForeignKeys && "1".equals(opened.text(DatabaseForeignKeys.IS_ON))) {
                 opened.requireForeignKeys();
             }
             verified = true;
@@ -276,7 +277,7 @@ public final class SqliteFile implements AutoCloseable {
         List<String> others = new ArrayList<>();
         for (String[] each : rows(
                 "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL AND substr(name, 1, 7) <> 'sqlite_'"
-                        + " AND name <> '" + INTERNAL_TABLE + "'"
+                        + " AND name NOT IN ('" + INTERNAL_TABLE + "', '" + DatabaseForeignKeys.VIEW + "')"
                         + " ORDER BY type = 'view', type = 'trigger', rowid",
                 row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
             if (shadowTables.contains(each[2])) {

@@ -141,6 +141,23 @@ class TransferTest {
     }
 
     @Test
+    void importKeepsForeignKeySettingOfExportedDatabase() throws Exception {
+        try (Connection connection = store.databases().dataSource("old").getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA quorlite_foreign_keys = OFF; CREATE TABLE p(a PRIMARY KEY);"
+                    + " CREATE TABLE c(a REFERENCES p); INSERT INTO c VALUES (1)");
+        }
+        store.databases().export("old", file);
+        importFile();
+        assertThat(value("PRAGMA foreign_keys")).isEqualTo("0");
+        assertThat(value("INSERT INTO c VALUES (2) RETURNING a")).isEqualTo("2");
+
+        store.databases().drop("shop").get();
+        store.databases().create("shop").get();
+        assertThat(value("PRAGMA foreign_keys")).isEqualTo("1");
+    }
+
+    @Test
     @Full
     void importsAllSchemaObjectsAndRows() throws Exception {
         write(SHOP);

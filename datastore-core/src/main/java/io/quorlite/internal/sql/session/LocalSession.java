@@ -4,6 +4,7 @@ import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.DatabaseForeignKeys;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.SqlRows;
 import io.quorlite.jdbc.session.Condition;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,7 @@ public final class LocalSession implements Session {
     private final TransactionRunner session;
     private final ReadBarrier barrier;
     private final StatementTimeout timeout;
+    private final BooleanSupplier hasDatabaseSettings;
     private final OpenSessions all;
     private final OpenCursors cursors;
     private final RequestSavepoint savepoint;
@@ -69,7 +72,9 @@ public final class LocalSession implements Session {
             Function<ReadBarrier, TransactionRunner> sessions,
             ReadBarrier barrier,
             ScheduledExecutorService timer,
-            OpenSessions openSessions) {
+            OpenSessions openSessions,
+            BooleanSupplier hasDatabaseSettings) {
+        this.hasDatabaseSettings = hasDatabaseSettings;
         this.barrier = barrier;
         this.all = openSessions;
         this.session = sessions.apply(this::awaitLevel);
@@ -95,14 +100,16 @@ public final class LocalSession implements Session {
      * @param barrier blocks a linearizable read until this member has applied the leader's commit index
      * @param timer schedules statement timeouts and idle checks
      * @param openSessions the registry that holds the session until it is closed
+     * @param hasDatabaseSettings whether all members follow the {@link DatabaseForeignKeys} setting
      */
     public static LocalSession open(
             Function<ReadBarrier, TransactionRunner> sessions,
             ReadBarrier barrier,
             ScheduledExecutorService timer,
-            OpenSessions openSessions)
+            OpenSessions openSessions,
+            BooleanSupplier hasDatabaseSettings)
             throws SessionException {
-        LocalSession opened = new LocalSession(sessions, barrier, timer, openSessions);
+        LocalSession opened = new LocalSession(sessions, barrier, timer, openSessions, hasDatabaseSettings);
         try {
             openSessions.add(opened, timer);
         } catch (SqlFailure closed) {
@@ -321,6 +328,9 @@ public final class LocalSession implements Session {
 
     private Result executeOne(SqlText text, @Nullable Object[] values, int pageRows)
             throws SqlFailure, SessionException {
+        if (!hasDatabaseSettings.getAsBoolean() && DatabaseForeignKeys.isAssignment(text.sql())) {
+            throw DatabaseForeignKeys.notFinalized();
+        }
         List<SqlValue> parameters = new ArrayList<>(values.length);
         for (Object value : values) {
             parameters.add(SqlValue.of(value));

@@ -149,10 +149,14 @@ public final class ImportCheck {
         if (SqliteDatabase.queryLong(connection, IRREGULAR_OBJECTS) != 0) {
             throw rejected("its sqlite_schema table has rows that SQLite did not write");
         }
-        for (String name : texts(connection, "SELECT name FROM main.sqlite_schema")) {
+        // An export or backup of a database whose foreign keys are off has the view that stores this setting.
+        String others = " FROM main.sqlite_schema WHERE (type, name, tbl_name, sql) IS NOT ('view', '"
+                + DatabaseForeignKeys.VIEW + "', '" + DatabaseForeignKeys.VIEW + "', '" + DatabaseForeignKeys.VIEW_SQL
+                + "')";
+        for (String name : texts(connection, "SELECT name" + others)) {
             ReservedNames.rejectName(name);
         }
-        for (String sql : texts(connection, "SELECT sql FROM main.sqlite_schema WHERE sql IS NOT NULL")) {
+        for (String sql : texts(connection, "SELECT sql" + others + " AND sql IS NOT NULL")) {
             ReservedNames.reject(sql);
         }
     }

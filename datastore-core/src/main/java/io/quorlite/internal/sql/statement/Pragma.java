@@ -238,6 +238,15 @@ record Pragma(String name, @Nullable String argument) {
         return wanted.equals(is) || is.equals(NUMBERS.get(wanted));
     }
 
+    /** Returns the argument as a boolean, or null if it is none. */
+    @Nullable Boolean flag() {
+        return switch (String.valueOf(argument).toLowerCase(Locale.ROOT)) {
+            case "1", "on", "true", "yes" -> true;
+            case "0", "off", "false", "no" -> false;
+            default -> null;
+        };
+    }
+
     boolean defersConstraints() {
         return name.equals("defer_foreign_keys");
     }

@@ -74,6 +74,7 @@ public final class SqlWriter implements AutoCloseable {
     private final PreparedStatement lastRowid;
 
     private @Nullable Boolean deferredKeys; // null if the schema may have changed
+    private @Nullable Boolean databaseForeignKeysOff; // null if the schema may have changed
     private boolean schemaChanges; // the open transaction may have changed the schema
     private boolean schemaWasWritable; // writable_schema has been on during the open transaction
     private long reservedObjects; // the number of internal objects in the schema before it became writable
@@ -260,6 +261,7 @@ public final class SqlWriter implements AutoCloseable {
     public void schemaChanged() {
         schemaChanges = true;
         deferredKeys = null;
+        databaseForeignKeysOff = null;
         classifier.schemaChanged();
         stack.invalidate();
     }
@@ -561,6 +563,16 @@ public final class SqlWriter implements AutoCloseable {
         if (known == null) {
             known = SqliteDatabase.queryLong(connection, DEFERRED_KEYS) != 0;
             deferredKeys = known;
+        }
+        return known;
+    }
+
+    /** Returns whether the database's {@link DatabaseForeignKeys} setting is off, including changes of the open transaction. */
+    public boolean isDatabaseForeignKeysOff() throws SQLException {
+        Boolean known = databaseForeignKeysOff;
+        if (known == null) {
+            known = SqliteDatabase.queryLong(connection, DatabaseForeignKeys.IS_ON) == 0;
+            databaseForeignKeysOff = known;
         }
         return known;
     }

@@ -33,6 +33,8 @@ final class StatementClassifier {
 
     private static final int VALUE_BYTES_MIN = 256 << 10;
 
+    private static final int ALTER_COLUMN_TOKENS_MAX = 9; // ALTER TABLE main.t ALTER COLUMN c TO
+
     private static final int TEXTS_MAX = 256;
     private static final int TEXT_LENGTH_MAX = 16 << 10;
 
@@ -133,8 +135,27 @@ final class StatementClassifier {
             }
             return traits.role() == Role.QUERY ? hideReservedNames(sql, traits) : traits;
         } catch (SQLException e) {
-            throw SqliteError.of(e).failure();
+            throw explained(sql, SqliteError.of(e));
         }
+    }
+
+    /** Adds the alternatives to the syntax error for libSQL's {@code ALTER TABLE t ALTER COLUMN c TO definition}. Returns other errors unchanged. */
+    private static SqlFailure explained(String sql, SqliteError error) {
+        List<String> words = SqlTokens.first(sql, ALTER_COLUMN_TOKENS_MAX).stream()
+                .map(word -> word.toUpperCase(Locale.ROOT))
+                .toList();
+        int alter = words.lastIndexOf("ALTER");
+        if (!error.message().endsWith("syntax error")
+                || !words.get(0).equals("ALTER")
+                || alter == 0
+                || words.lastIndexOf("TO") < alter) {
+            return error.failure();
+        }
+        return SqlFailure.ofStatement(
+                error.code(),
+                error.message() + ". ALTER COLUMN ... TO is an extension of libSQL, and Quorlite runs SQLite. Use"
+                        + " ALTER COLUMN ... SET NOT NULL or DROP NOT NULL, or else rebuild the table. With drizzle-kit,"
+                        + " generate the migration with dialect \"sqlite\" instead of \"turso\"");
     }
 
     /**
@@ -161,6 +182,9 @@ final class StatementClassifier {
     private StatementTraits classified(String sql, Pragma pragma) throws SqlFailure, SQLException {
         if (pragma.name().equals("wal_checkpoint")) { // each member checkpoints by itself
             return StatementTraits.of(Role.QUERY, "SELECT 0 AS busy, 0 AS log, 0 AS checkpointed");
+        }
+        if (DatabaseForeignKeys.includes(pragma)) {
+            return DatabaseForeignKeys.traits(pragma);
         }
         return switch (pragma.handling()) {
             case READ ->

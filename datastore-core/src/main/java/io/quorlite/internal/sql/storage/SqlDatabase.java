@@ -59,6 +59,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * @param fatal called with a disk error, after which the member must stop
      * @param applySpace the disk space available for applying log entries
      * @param replicatesPages whether all members support page replication
+     * @param hasDatabaseSettings whether all members follow a database's foreign key setting
      * @param extensions the functions and collations of the embedding application
      */
     public record Environment(
@@ -72,6 +73,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
             Consumer<Throwable> fatal,
             ApplySpace applySpace,
             BooleanSupplier replicatesPages,
+            BooleanSupplier hasDatabaseSettings,
             SqlExtensions extensions) {
         /** Returns an environment without clients, in which log entries are applied on the calling thread. */
         public static Environment offline(Consumer<Throwable> fatal) {
@@ -79,7 +81,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                     (group, term, lost) -> lost.run(), 1, 1, () -> 0, () -> 0, () -> null, Runnable::run, fatal);
         }
 
-        /** Creates an environment with unlimited disk space, page replication and no extensions. */
+        /** Creates an environment with unlimited disk space, all features and no extensions. */
         public Environment(
                 CommitGroupLog log,
                 long outcomeNanosMax,
@@ -99,6 +101,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                     threads,
                     fatal,
                     ApplySpace.UNLIMITED,
+                    () -> true,
                     () -> true,
                     SqlExtensions.NONE);
         }
@@ -215,7 +218,12 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                     Condition.UNREACHABLE, "this member cannot open the database: " + e.getMessage());
         }
         try {
-            return LocalSession.open(limited -> session(taken, limited, elected), barrier, timer, sessions);
+            return LocalSession.open(
+                    limited -> session(taken, limited, elected),
+                    barrier,
+                    timer,
+                    sessions,
+                    environment.hasDatabaseSettings());
         } finally {
             release();
         }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,13 +26,23 @@ import org.jspecify.annotations.Nullable;
  * written for plain SQLite, where foreign keys are off, rebuild a table by dropping it, and do not expect those actions.
  *
  * <p>After such a drop, the transaction can neither write nor commit until it has dropped the affected tables too. A
- * rebuild therefore fails, but a teardown of the schema works in any order. Not thread-safe.
+ * rebuild therefore fails, but a teardown of the schema works in any order.
+ *
+ * <p>A rebuild may also rename the table first, as Liquibase does. SQLite then makes the foreign keys of other tables follow the rename, and the drop leaves them without a
+ * parent. The commit fails in that case even if no rows are affected. Not thread-safe.
  */
 final class DropGuard {
-    private static final String ADVICE = "Quorlite enforces foreign keys by default, unlike SQLite. To rebuild a table,"
-            + " set foreign_keys=off in the JDBC URL, or run PRAGMA foreign_keys=OFF before the transaction";
+    private static final String ADVICE =
+            "Quorlite enforces foreign keys by default, unlike SQLite. To rebuild a table, run"
+                    + " PRAGMA quorlite_foreign_keys=OFF before the transaction's first write, and"
+                    + " PRAGMA quorlite_foreign_keys=ON after the rebuild. That setting belongs to the database, and works with"
+                    + " every client; foreign_keys=off in a JDBC URL applies to one connection";
 
-    private static final int TOKENS_MAX = 7; // DROP TABLE IF EXISTS main.t
+    private static final String RENAME_ADVICE = ". If the rebuild begins with a rename, as in Liquibase, also set"
+            + " legacy_alter_table=true in the JDBC URL or run PRAGMA legacy_alter_table=ON, so that other tables keep"
+            + " their references";
+
+    private static final int TOKENS_MAX = 8; // ALTER TABLE main.t RENAME TO u
     private static final Set<String> HARMLESS_VERBS = Set.of("DROP", "RELEASE", "ROLLBACK");
 
     /** Lists the foreign keys with an action that refer to a table: the child table, and the condition that a row uses the key. */
@@ -40,6 +51,10 @@ final class DropGuard {
             FROM %1$s.sqlite_schema t, pragma_foreign_key_list(t.name, '%1$s') k
             WHERE t.type = 'table' AND k."table" = ? COLLATE NOCASE AND k.on_delete NOT IN ('NO ACTION', 'RESTRICT')
             GROUP BY t.name, k.id""";
+
+    private static final String REFERENCING = """
+            SELECT t.name FROM main.sqlite_schema t, pragma_foreign_key_list(t.name, 'main') k
+            WHERE t.type = 'table' AND k."table" = ? COLLATE NOCASE LIMIT 1""";
 
     /**
      * A {@code DROP TABLE} statement.
@@ -51,6 +66,9 @@ final class DropGuard {
 
     private final SqlWriter writer;
     private final List<Drop> drops = new ArrayList<>();
+
+    /** The new names of the tables that the transaction has renamed. */
+    private final Set<String> renamed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 
     DropGuard(SqlWriter writer) {
         this.writer = writer;
@@ -66,11 +84,34 @@ final class DropGuard {
             record(tokens);
         } else if (!HARMLESS_VERBS.contains(tokens.get(0).toUpperCase(Locale.ROOT))) {
             requireNoLostRows();
+            int last = tokens.size() - 1;
+            if (last > 2
+                    && tokens.get(last - 2).equalsIgnoreCase("RENAME")
+                    && tokens.get(last - 1).equalsIgnoreCase("TO")) {
+                renamed.add(SqlTokens.unquoted(tokens.get(last)));
+            }
         }
     }
 
+    /** Checks the transaction before it commits. */
+    void beforeCommit() throws SQLException, SqlFailure {
+        requireNoLostRows();
+        for (String table : renamed) {
+            List<@Nullable Object[]> children = exists("main", "table", table) ? List.of() : query(REFERENCING, table);
+            if (!children.isEmpty()) {
+                throw SqlFailure.refused("DROP TABLE " + table + " cannot be committed, because the rename made "
+                        + children.get(0)[0] + " reference that table, and writes to " + children.get(0)[0]
+                        + " would fail. " + advice());
+            }
+        }
+    }
+
+    private String advice() {
+        return renamed.isEmpty() ? ADVICE : ADVICE + RENAME_ADVICE;
+    }
+
     /** Throws if a table still exists whose rows an earlier drop has affected. */
-    void requireNoLostRows() throws SQLException, SqlFailure {
+    private void requireNoLostRows() throws SQLException, SqlFailure {
         for (Drop drop : drops) {
             if (exists(drop.schema, "table", drop.table)) {
                 continue; // the drop failed, or was rolled back to a savepoint
@@ -78,18 +119,18 @@ final class DropGuard {
             for (String table : drop.affected) {
                 if (exists(drop.schema, "table", table)) {
                     throw SqlFailure.refused("DROP TABLE " + drop.table + " cannot be committed, because its ON DELETE"
-                            + " actions would delete or change rows of " + table + ". " + ADVICE
-                            + ". To allow the actions, set foreign_keys=on");
+                            + " actions would delete or change rows of " + table + ". " + advice()
+                            + ". If the actions are intended, DELETE the table's rows before the drop");
                 }
             }
         }
         drops.clear();
     }
 
-    /** Adds the name of the option to the error of a {@code DROP TABLE} that violates a foreign key. Returns other errors unchanged. */
-    static SqlFailure explain(StatementTraits traits, SqlFailure failure) {
+    /** Adds the remedy to the error of a {@code DROP TABLE} that violates a foreign key. Returns other errors unchanged. */
+    SqlFailure explain(StatementTraits traits, SqlFailure failure) {
         return failure.getMessage().startsWith("FOREIGN KEY") && dropsTable(SqlTokens.first(traits.sql(), TOKENS_MAX))
-                ? SqlFailure.ofStatement(failure.code(), failure.getMessage() + ". " + ADVICE)
+                ? SqlFailure.ofStatement(failure.code(), failure.getMessage() + ". " + advice())
                 : failure;
     }
 

@@ -51,6 +51,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private final SqlWriter writer;
     private final OpenCommitGroup group;
     private final TransactionTranscript transcript;
+    private final ForeignKeySwitch foreignKeys;
 
     private Mode mode = Mode.FIRST_RUN;
     private @Nullable StatementRecorder recorder;
@@ -69,6 +70,7 @@ public final class LeaderTransaction implements StatementExecutor {
         this.writer = writer;
         this.group = group;
         this.transcript = transcript;
+        this.foreignKeys = new ForeignKeySwitch(writer, group, transcript.guardsDrops());
         this.sessionState = transcript.sessionState();
     }
 
@@ -76,7 +78,8 @@ public final class LeaderTransaction implements StatementExecutor {
     void begin() throws SQLException {
         writer.savepoint();
         recorder = group.newRecorder(transcript.seed());
-        dropGuard = transcript.guardsDrops() ? new DropGuard(writer) : null;
+        dropGuard = transcript.guardsDrops() && group.enforcesForeignKeys() ? new DropGuard(writer) : null;
+        foreignKeys.reset();
         sessionState = transcript.sessionState();
         writes = 0;
     }
@@ -166,8 +169,8 @@ public final class LeaderTransaction implements StatementExecutor {
         writer.requireParameters(traits, parameters);
         boolean isQuery = traits.role() == Role.QUERY;
         try {
-            if (dropGuard != null && !isQuery) {
-                dropGuard.beforeChange(traits);
+            if (!isQuery) {
+                beforeChange(traits);
             }
             return isQuery ? query(traits, parameters, nowMillis, ordinal) : change(traits, parameters, nowMillis);
         } catch (SQLException e) {
@@ -177,6 +180,16 @@ public final class LeaderTransaction implements StatementExecutor {
             throw isQuery && !writer.restartIfRolledBack() ? failure : undoStatement(failure);
         } catch (SessionMemory.LimitException e) {
             throw isQuery ? e.failure() : undoStatement(e.failure());
+        }
+    }
+
+    private void beforeChange(StatementTraits traits) throws SQLException, SqlFailure {
+        foreignKeys.beforeChange(traits);
+        if (!group.enforcesForeignKeys()) {
+            dropGuard = null;
+        }
+        if (dropGuard != null) {
+            dropGuard.beforeChange(traits);
         }
     }
 
@@ -216,13 +229,14 @@ public final class LeaderTransaction implements StatementExecutor {
      * Completes the transaction's writes. Makes virtual tables write their buffered rows, because an error during a later transaction or the group's commit would affect other
      * clients too. Checks the schema if the client has edited it directly.
      *
-     * @throws SqlFailure if either fails, or if the {@link DropGuard} rejects the commit; the caller must roll this transaction back
+     * @throws SqlFailure if either fails, or if the {@link DropGuard} or {@link ForeignKeySwitch} rejects the commit; the caller must roll this transaction back
      */
     void flush() throws SqlFailure {
         try {
             if (dropGuard != null) {
-                dropGuard.requireNoLostRows();
+                dropGuard.beforeCommit();
             }
+            foreignKeys.requireValidKeys(this);
             if (wroteVirtualTable && changed) {
                 change(FLUSH, List.of(), group.timeMillis());
             }
@@ -248,7 +262,7 @@ public final class LeaderTransaction implements StatementExecutor {
                 writer.setInterruptible(false);
                 Files.deleteIfExists(temporary);
             }
-            writer.begin(group.isForeignKeysOff());
+            writer.begin(!group.enforcesForeignKeys());
             begin();
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
@@ -342,7 +356,7 @@ public final class LeaderTransaction implements StatementExecutor {
         sessionState = after;
         noteEffects(traits, error == null);
         if (error != null) {
-            throw dropGuard == null ? error.failure() : DropGuard.explain(traits, error.failure());
+            throw dropGuard == null ? error.failure() : dropGuard.explain(traits, error.failure());
         }
         return new SqlResult(resultRows.rows(), outcome.changes(), sessionState.lastRowid());
     }
@@ -375,6 +389,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private void noteEffects(StatementTraits traits, boolean succeeded) throws SQLException, SqlFailure {
         wroteVirtualTable |= traits.writesVirtualTable();
         changed |= traits.role() == Role.WRITE && (succeeded || traits.mayFailHalfway());
+        foreignKeys.afterChange(traits, succeeded, changed);
         if (traits.role() == Role.SETTING && succeeded) {
             writer.settingChanged(traits.sql());
         }

@@ -43,6 +43,7 @@ public final class OpenCommitGroup {
     private final long timeMillis;
     private final boolean foreignKeysOff;
     private final List<LeaderTransaction> finished = new ArrayList<>();
+    private boolean enforcesForeignKeys;
     private boolean exclusive;
     private long bytes;
     private long nanos;
@@ -53,7 +54,7 @@ public final class OpenCommitGroup {
     /**
      * Begins a group, and its SQLite transaction, on a database that has applied the log up to {@code base}.
      *
-     * @param foreignKeysOff whether foreign keys are not enforced; such a group holds only one transaction
+     * @param foreignKeysOff whether the connection has turned foreign keys off; such a group holds only one transaction
      */
     OpenCommitGroup(
             SqlWriter writer,
@@ -69,7 +70,8 @@ public final class OpenCommitGroup {
         this.format = format;
         this.timeMillis = timeMillis;
         this.foreignKeysOff = foreignKeysOff;
-        writer.begin(foreignKeysOff);
+        this.enforcesForeignKeys = !foreignKeysOff && !writer.isDatabaseForeignKeysOff();
+        writer.begin(!enforcesForeignKeys);
         this.exclusive = foreignKeysOff || writer.hasDeferredKeys();
     }
 
@@ -118,8 +120,14 @@ public final class OpenCommitGroup {
         return exclusive;
     }
 
+    /** Returns whether the group belongs to a connection that has turned foreign keys off. */
     boolean isForeignKeysOff() {
         return foreignKeysOff;
+    }
+
+    /** Returns whether SQLite enforces foreign keys in this group, which also depends on the database's setting. */
+    boolean enforcesForeignKeys() {
+        return enforcesForeignKeys;
     }
 
     /**
@@ -134,9 +142,22 @@ public final class OpenCommitGroup {
         exclusive = true;
     }
 
-    LeaderTransaction begin(TransactionTranscript transcript) throws SQLException {
+    /**
+     * Begins a transaction in this group.
+     *
+     * @throws SqlFailure of the kind {@code ALONE} if the finished transactions have another foreign key setting
+     */
+    LeaderTransaction begin(TransactionTranscript transcript) throws SQLException, SqlFailure {
         if (current != null || exclusive && !finished.isEmpty()) {
             throw new IllegalStateException("the commit group cannot accept another transaction");
+        }
+        // The transactions with a DropGuard are those of connections that have no foreign key setting of their own.
+        boolean enforces = !foreignKeysOff && !(transcript.guardsDrops() && writer.isDatabaseForeignKeysOff());
+        if (enforces != enforcesForeignKeys) {
+            if (!finished.isEmpty()) {
+                throw new SqlFailure(SqlFailure.Kind.ALONE, "the commit group has another foreign key setting");
+            }
+            restart(enforces);
         }
         LeaderTransaction begun = new LeaderTransaction(writer, this, transcript);
         begun.begin();
@@ -208,8 +229,14 @@ public final class OpenCommitGroup {
     }
 
     private void restart() throws SQLException {
+        restart(enforcesForeignKeys);
+    }
+
+    /** Rolls back the group's SQLite transaction, and begins a new one with or without foreign keys. */
+    void restart(boolean enforces) throws SQLException {
         writer.rollback();
-        writer.begin(foreignKeysOff);
+        enforcesForeignKeys = enforces;
+        writer.begin(!enforces);
     }
 
     /**

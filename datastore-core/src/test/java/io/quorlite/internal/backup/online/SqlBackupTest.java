@@ -72,6 +72,7 @@ class SqlBackupTest {
     @Full
     void newClusterAndJoiningMemberHaveRestoredSqlDatabases() throws Exception {
         Datastore old = cluster.member("n1");
+        repeat(() -> old, "other", "PRAGMA quorlite_foreign_keys = OFF");
         Backup backup;
         try (TestSqlClient client = new TestSqlClient(() -> old)) {
             client.awaitMore(20);
@@ -102,6 +103,8 @@ class SqlBackupTest {
             assertThat(values(member, "app", "SELECT count(*) FROM numbers")).containsExactly(count + 1);
             assertThat(values(member, "other", "SELECT a FROM t")).containsExactly("other");
             assertThat(values(member, "new", "SELECT a FROM t")).containsExactly("new");
+            assertThat(values(member, "other", "PRAGMA foreign_keys")).hasToString("[0]");
+            assertThat(values(member, "new", "PRAGMA foreign_keys")).hasToString("[1]");
         }
     }
 

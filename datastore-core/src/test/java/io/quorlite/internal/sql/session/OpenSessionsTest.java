@@ -33,7 +33,7 @@ class OpenSessionsTest {
         try (InMemoryMember member = new InMemoryMember(group, 1, directory.resolve("1.db"));
                 TransactionRunner session = member.session();
                 OpenSessions sessions = new OpenSessions(tasks::add, InMemoryMember::fail);
-                LocalSession client = LocalSession.open(barrier -> session, () -> {}, timer, sessions)) {
+                LocalSession client = LocalSession.open(barrier -> session, () -> {}, timer, sessions, () -> true)) {
             sessions.expireIdle(0);
             assertThat(tasks).as("nothing to end").isEmpty();
 

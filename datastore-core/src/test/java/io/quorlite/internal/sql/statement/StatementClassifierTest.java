@@ -112,6 +112,19 @@ class StatementClassifierTest {
                 .hasMessageStartingWith(message);
     }
 
+    @Test
+    void syntaxErrorOfLibsqlAlterColumnNamesAlternativesThatWork() throws Exception {
+        for (String sql : List.of(
+                "ALTER TABLE `u` ALTER COLUMN \"x\" TO \"x\" text NOT NULL", "alter table main.u alter x to x int")) {
+            assertThatThrownBy(() -> classifier.traits(sql))
+                    .hasMessageContainingAll("syntax error", "SET NOT NULL", "dialect \"sqlite\"");
+        }
+        assertThatThrownBy(() -> classifier.traits("ALTER TABLE u RENAME x TO y z"))
+                .hasMessage("near \"z\": syntax error");
+        run("ALTER TABLE u ALTER COLUMN x SET NOT NULL");
+        run("ALTER TABLE u ALTER COLUMN x DROP NOT NULL");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         CREATE TEMP TABLE n(a)                                        | true

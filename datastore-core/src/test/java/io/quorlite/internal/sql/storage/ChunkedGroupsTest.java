@@ -77,6 +77,7 @@ class ChunkedGroupsTest {
                         InMemoryMember::fail,
                         space,
                         () -> true,
+                        () -> true,
                         SqlExtensions.NONE));
         follower.reconcile(Set.of(1L));
         deliver(first.get(0));

@@ -123,10 +123,22 @@ class SqlDatabaseTest {
                         fatal::set,
                         room,
                         () -> replicatesPages,
+                        () -> false,
                         SqlExtensions.NONE),
                 new SqlQuota(List.of()));
         logs.put(opened, passed);
         return opened;
+    }
+
+    @Test
+    void rejectsForeignKeySettingUntilUpgradeIsFinalized() throws Exception {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try (Session client = database.open(() -> database.awaitApplied(log.size()), () -> true, timer)) {
+            assertThatThrownBy(() -> client.execute(Request.of("SELECT 1; pragma main.QUORLITE_FOREIGN_KEYS(0)")))
+                    .hasMessageContaining("until the upgrade to 0.4 is finalized");
+        } finally {
+            timer.shutdownNow();
+        }
     }
 
     private void commit(SqlEntry round, long term, Runnable lost) {
@@ -361,6 +373,7 @@ class SqlDatabaseTest {
                 fatal::set,
                 room,
                 () -> replicatesPages,
+                () -> false,
                 SqlExtensions.NONE);
         try (SqlDatabases all = new SqlDatabases(directory.resolve("follower"), surroundings)) {
             all.reconcile(Set.of(1L));

@@ -109,8 +109,12 @@ final class SimulatedSqlMember implements Replica {
     }
 
     private void makeTransaction(OpenCommitGroup round, long now) throws SQLException {
-        LeaderTransaction transaction =
-                round.begin(new TransactionTranscript(random.random().nextLong(), memory));
+        LeaderTransaction transaction;
+        try {
+            transaction = round.begin(new TransactionTranscript(random.random().nextLong(), memory));
+        } catch (SqlFailure e) {
+            throw new AssertionError("begin", e);
+        }
         for (long i = random.between(1, 5); i > 0 && !transaction.isRolledBack(); i--) {
             if (random.chance(0.3)) {
                 run(transaction, statements.query(), now);

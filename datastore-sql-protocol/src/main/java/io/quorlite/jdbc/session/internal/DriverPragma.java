@@ -3,8 +3,12 @@ package io.quorlite.jdbc.session.internal;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Page;
+import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Results.Rows;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.Transaction;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -65,6 +69,20 @@ public record DriverPragma(Setting setting, @Nullable Boolean wanted) {
     public Description description() {
         Column column = new Column(setting.name().toLowerCase(Locale.ROOT), null, null, false, false);
         return new Description(0, wanted == null ? List.of(column) : List.of());
+    }
+
+    /**
+     * Returns the result of {@code PRAGMA foreign_keys}. Queries the database if the connection has no setting of its own, without beginning a transaction.
+     *
+     * @param settings the connection's settings
+     */
+    public Result foreignKeysResult(Session session, Transaction settings) throws SessionException {
+        if (wanted != null || !settings.foreignKeys() || !settings.guardDrops()) {
+            return result(settings.foreignKeys());
+        }
+        return session.execute(Request.of("PRAGMA foreign_keys").in(settings.readOnly(true)))
+                .all()
+                .get(0);
     }
 
     /**

@@ -157,7 +157,7 @@ final class HranaSession implements AutoCloseable {
             if (wanted != null && !session.inTransaction()) {
                 settings = settings.foreignKeys(wanted).guardDrops(!wanted);
             }
-            return pragma.result(settings.foreignKeys());
+            return call(session.inTransaction(), () -> pragma.foreignKeysResult(session, settings));
         }
         if (wanted != null && wanted != settings.readOnly()) {
             if (session.inTransaction()) {

@@ -144,6 +144,16 @@ class HranaProtocolTest extends HranaFixture {
     }
 
     @Test
+    void databaseForeignKeySettingOutlivesTheStream() throws Exception {
+        client.run("CREATE TABLE p(a PRIMARY KEY)", "CREATE TABLE k(a REFERENCES p)");
+        assertThat(client.run("PRAGMA foreign_keys", "INSERT INTO k VALUES (1)", "PRAGMA quorlite_foreign_keys=off"))
+                .containsExactly("1", "SQLITE_CONSTRAINT", "");
+        client.baton = null;
+        assertThat(client.run("PRAGMA foreign_keys", "INSERT INTO k VALUES (1)"))
+                .containsExactly("0", "");
+    }
+
+    @Test
     void cursorStreamsEndlessResultAndStreamSurvivesItsAbandonment() throws Exception {
         HttpRequest request = client.request(
                         "v3/cursor", "`batch`:{`steps`:[{" + statement(ENDLESS + "SELECT i FROM n") + "}]}")

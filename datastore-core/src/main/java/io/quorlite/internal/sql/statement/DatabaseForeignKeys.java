@@ -1,0 +1,69 @@
+package io.quorlite.internal.sql.statement;
+
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.StatementTraits.Effect;
+import io.quorlite.internal.sql.statement.StatementTraits.Role;
+import java.util.Set;
+
+/**
+ * The foreign key setting of a database, {@code PRAGMA quorlite_foreign_keys}, which applies to every connection that has no setting of its own.
+ *
+ * <p>The setting is off while the schema has a view with a reserved name. It is therefore transactional, and is replicated, backed up and dropped with the database's pages.
+ */
+public final class DatabaseForeignKeys {
+    static final String PRAGMA = "quorlite_foreign_keys";
+
+    /** The name of the view that exists while the setting is off. */
+    public static final String VIEW = ReservedNames.PREFIX + "_foreign_keys_off";
+
+    /** The view's definition, as SQLite stores it. */
+    static final String VIEW_SQL = "CREATE VIEW " + VIEW + " AS SELECT 1";
+
+    /** A query that returns 1 if the setting is on, and 0 if it is off. */
+    public static final String IS_ON =
+            "SELECT NOT EXISTS(SELECT 1 FROM main.sqlite_schema WHERE type = 'view' AND name = '" + VIEW + "')";
+
+    private static final String TURN_OFF = "CREATE VIEW IF NOT EXISTS main." + VIEW + " AS SELECT 1";
+    private static final String TURN_ON = "DROP VIEW IF EXISTS main." + VIEW;
+
+    private DatabaseForeignKeys() {}
+
+    /** Returns whether a pragma reads or assigns the setting. A connection with a setting of its own does not send {@code PRAGMA foreign_keys} to the database. */
+    static boolean includes(Pragma pragma) {
+        return pragma.name().equals(PRAGMA) || pragma.name().equals("foreign_keys") && pragma.argument() == null;
+    }
+
+    /** Returns the traits of a pragma for which {@link #includes} is true. */
+    static StatementTraits traits(Pragma pragma) throws SqlFailure {
+        if (pragma.argument() == null) {
+            return StatementTraits.of(Role.QUERY, IS_ON + " AS " + pragma.name());
+        }
+        Boolean on = pragma.flag();
+        if (on == null) {
+            throw SqlFailure.refused("PRAGMA " + PRAGMA + " needs ON or OFF, but got " + pragma.argument());
+        }
+        return StatementTraits.of(Role.WRITE, on ? TURN_ON : TURN_OFF, Set.of(Effect.CHANGES_SCHEMA));
+    }
+
+    /** Returns whether a client's statement assigns the setting. */
+    public static boolean isAssignment(String sql) {
+        Pragma pragma = Pragma.of(sql);
+        return pragma != null && pragma.name().equals(PRAGMA) && pragma.argument() != null;
+    }
+
+    public static boolean turnsOff(StatementTraits traits) {
+        return traits.sql().equals(TURN_OFF);
+    }
+
+    public static boolean turnsOn(StatementTraits traits) {
+        return traits.sql().equals(TURN_ON);
+    }
+
+    /** Returns the failure of an assignment in a cluster that may have members of release 0.3, which would ignore the setting as leaders. */
+    public static SqlFailure notFinalized() {
+        return SqlFailure.refused(
+                "PRAGMA " + PRAGMA + " cannot be set until the upgrade to 0.4 is finalized"
+                        + " ('node-agent upgrade finalize' or Datastore.finalizeUpgrade()). Until then, run"
+                        + " PRAGMA foreign_keys=OFF on the migration's own connection, or run the migration with 'node-agent sql'");
+    }
+}
