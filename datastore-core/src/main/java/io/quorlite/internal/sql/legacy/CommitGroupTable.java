@@ -3,13 +3,14 @@ package io.quorlite.internal.sql.legacy;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** The table in which a database stores its {@link CommitGroupPosition} until it is replicated by pages. New databases and those in backups have it too. Stateless. */
+/** The table in which a database stores its {@link CommitGroupPosition} until it is replicated by pages. Databases in backups have it too. Stateless. */
 public final class CommitGroupTable {
     public static final String NAME = ReservedNames.PREFIX;
 
@@ -28,7 +29,26 @@ public final class CommitGroupTable {
         write(connection, position);
     }
 
+    /** Creates the table in a transaction of its own, if the database is blank. No transaction may be open. */
+    public static void createIfBlank(Connection connection) throws SQLException {
+        if (isBlank(connection)) {
+            try (Statement statement = connection.createStatement()) {
+                statement.executeUpdate("BEGIN IMMEDIATE");
+                create(connection, CommitGroupPosition.START);
+                statement.executeUpdate("COMMIT");
+            }
+        }
+    }
+
+    private static boolean isBlank(Connection connection) throws SQLException {
+        return SqliteDatabase.queryLong(connection, "PRAGMA main.schema_version") == 0;
+    }
+
+    /** Returns the position of a database whose header has none: the table's content, or the start if the database is blank. */
     public static CommitGroupPosition read(Connection connection) throws SQLException {
+        if (isBlank(connection)) {
+            return CommitGroupPosition.START;
+        }
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(
                         "SELECT format, sequence, hash, applied_index, applied_term FROM " + NAME)) {

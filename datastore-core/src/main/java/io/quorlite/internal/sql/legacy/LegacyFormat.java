@@ -3,13 +3,17 @@ package io.quorlite.internal.sql.legacy;
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.statement.SqlWriter;
+import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -59,6 +63,9 @@ public final class LegacyFormat {
             throws IOException, SQLException {
         if (!executed) {
             pages.exposeSqliteCommits();
+            if (group.sequence() == 1) { // the file may have been created after the upgrade, to replay an older log
+                LargeStack.run(() -> CommitGroupTable.createIfBlank(writer.connection()));
+            }
             StatementApplier.execute(writer, group);
         }
         return pages.commitInSqlite(() -> {
@@ -69,7 +76,18 @@ public final class LegacyFormat {
                 .error();
     }
 
-    /** Drops the {@link CommitGroupTable} in the open transaction of the group that converts the database. */
+    /** Adds the {@link CommitGroupTable} to a copy of a blank database, because members of release 0.3 reject a snapshot that has no log position. */
+    public static void completeCopy(Path copy) throws IOException {
+        if (DatabaseHeader.isBlank(copy)) {
+            try (Connection connection = DatabaseCopies.openDurably(copy)) {
+                CommitGroupTable.createIfBlank(connection);
+            } catch (SQLException e) {
+                throw StorageException.of("completing the database copy " + copy, e);
+            }
+        }
+    }
+
+    /** Drops the {@link CommitGroupTable} in the open transaction of the database's first page-replicated group, if the table exists. */
     public void dropPositionTable(SqlWriter writer) throws SQLException {
         LargeStack.run(() -> CommitGroupTable.drop(writer.connection()));
         writer.schemaChanged();

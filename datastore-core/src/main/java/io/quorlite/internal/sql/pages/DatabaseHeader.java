@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Page checksums and page differences treat the stamp as zeros.
  */
 public final class DatabaseHeader {
+    /**
+     * The lowest schema version of a page-replicated database. Before its first commit group, a member's file has version 0, or version 1 in the format of release 0.2. The
+     * first group must change the version on every member, so that open connections reload the schema, and so that no release takes the file for a new one.
+     */
+    public static final int SCHEMA_VERSION_MIN = 2;
+
     static final int BYTES = 100;
 
     private static final int PAGE_BYTES_AT = 16;
@@ -52,6 +58,13 @@ public final class DatabaseHeader {
         }
     }
 
+    /** Returns whether a database file that is not open and has no WAL has never had a schema or a commit group. */
+    public static boolean isBlank(Path file) throws IOException {
+        try (PositionalFile database = PositionalFile.openForReading(file)) {
+            return schemaCookie(read(database)) == 0;
+        }
+    }
+
     /** Removes the stamp from a database file that is not open and has no WAL. */
     public static void removeStamp(Path file) throws IOException {
         try (PositionalFile database = PositionalFile.openForWriting(file)) {
@@ -77,7 +90,7 @@ public final class DatabaseHeader {
     static void adapt(byte[] header, int replacedCookie) {
         header[WRITE_VERSION_AT] = WAL_VERSION;
         header[READ_VERSION_AT] = WAL_VERSION;
-        ByteBuffer.wrap(header).putInt(SCHEMA_COOKIE_AT, replacedCookie + 1);
+        ByteBuffer.wrap(header).putInt(SCHEMA_COOKIE_AT, replacedCookie == 0 ? SCHEMA_VERSION_MIN : replacedCookie + 1);
     }
 
     static void clearStamp(byte[] header) {

@@ -4,14 +4,17 @@ import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.legacy.LegacyFormat;
+import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageCapture;
 import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.statement.SqlWriter;
+import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +84,8 @@ final class GroupBuilder {
         }
         SqlWriter writer = connections.activate(session);
         try {
-            OpenCommitGroup begun = new OpenCommitGroup(writer, id, committed.position(), format, timeMillis, foreignKeysOff);
+            OpenCommitGroup begun =
+                    new OpenCommitGroup(writer, id, committed.position(), format, timeMillis, foreignKeysOff);
             openGroup = begun;
             return begun;
         } catch (SQLException e) {
@@ -129,8 +133,18 @@ final class GroupBuilder {
             throws IOException, SQLException {
         if (base == null) {
             legacy.dropPositionTable(writer);
+            LargeStack.run(() -> raiseSchemaVersion(writer));
         }
         return pages.capture(writer::commit, base);
+    }
+
+    private static void raiseSchemaVersion(SqlWriter writer) throws SQLException {
+        long version = writer.schemaVersion();
+        if (version >= 0 && version < DatabaseHeader.SCHEMA_VERSION_MIN) {
+            try (Statement statement = writer.connection().createStatement()) {
+                statement.execute("PRAGMA main.schema_version = " + DatabaseHeader.SCHEMA_VERSION_MIN);
+            }
+        }
     }
 
     /** Returns the sealed group if it proposed {@code entry} last, or else null. */

@@ -1,8 +1,6 @@
 package io.quorlite.internal.sql.write;
 
-import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.function.SqlExtensions;
-import io.quorlite.internal.sql.legacy.CommitGroupTable;
 import io.quorlite.internal.sql.statement.SqlReader;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.Tables;
@@ -10,7 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.sqlite.SQLiteConnection;
 
-/** The internal schema of an SQL database. A new database starts with a {@link CommitGroupTable}, which its first page-replicated commit drops. */
+/** The internal schema of an SQL database, which is empty. A new file is <i>blank</i>: it has one page, no log position, and the schema version 0. */
 public record SqlTables(SqlExtensions extensions) implements Tables<SqlReader> {
     /** Returns whether the database has never had a schema. A database whose tables were all dropped is not new. */
     @Override
@@ -19,9 +17,7 @@ public record SqlTables(SqlExtensions extensions) implements Tables<SqlReader> {
     }
 
     @Override
-    public void create(Connection connection) throws SQLException {
-        CommitGroupTable.create(connection, CommitGroupPosition.START);
-    }
+    public void create(Connection connection) {}
 
     @Override
     public void update(Connection connection) {}

@@ -81,6 +81,9 @@ public final class WritableReplica implements AutoCloseable {
         this.settings = settings;
         this.database = database;
         this.pages = pages;
+        if (!settings.replicatesPages().getAsBoolean()) {
+            CommitGroupTable.createIfBlank(database.writer());
+        }
         CommitGroupPosition stamped = pages.position();
         this.committed = new CommittedState(
                 stamped != null ? stamped : CommitGroupTable.read(database.writer()),
@@ -140,7 +143,8 @@ public final class WritableReplica implements AutoCloseable {
             // Allow temporary files of twice the database's size beyond the normal limit. A write needs a statement
             // journal, and CREATE INDEX sorts its whole table; both
             // must work even when the quota is reached.
-            writer.limits().limitTempFiles(() -> settings.quota().tempBytesMax(settings.space()) + 2 * committed.bytes());
+            writer.limits()
+                    .limitTempFiles(() -> settings.quota().tempBytesMax(settings.space()) + 2 * committed.bytes());
             return writer;
         } catch (SQLException | RuntimeException e) {
             connection.close();
@@ -369,9 +373,10 @@ public final class WritableReplica implements AutoCloseable {
         checkpoints.persist();
     }
 
-    /** Writes a byte-exact copy of the committed database to {@code target}, which must not exist. May be called from any thread. */
+    /** Writes a copy of the committed database to {@code target}, which must not exist. The copy is byte-exact unless the database is blank. May be called from any thread. */
     public void copyTo(Path target) throws IOException {
         pages.copyTo(target);
+        LegacyFormat.completeCopy(target);
     }
 
     /** Closes the database after a disk error, without a checkpoint. */
