@@ -8,20 +8,16 @@ import java.util.regex.Pattern;
 
 /**
  * One statement of an SQL string that may contain several. sqlite-jdbc runs only the first statement and does not
- * report where it ended, so this class splits the string by the rules of {@code sqlite3_complete()}. It is not a full
- * SQL parser.
+ * report where it ended, so {@link SqlSplitter} splits the string. Neither class is a full SQL parser.
  *
  * @param sql the statement without its semicolon and surrounding comments
  * @param verb the statement's first keyword in upper case; for {@code WITH}, the keyword of the main statement
  * @param returning whether the statement has a {@code RETURNING} clause
  */
 public record SqlText(String sql, String verb, boolean returning) {
-    private static final Set<String> VERBS_AFTER_WITH =
-            Set.of("SELECT", "VALUES", "INSERT", "REPLACE", "UPDATE", "DELETE");
-
     private static final Set<String> READING = Set.of("SELECT", "VALUES", "EXPLAIN");
 
-    private static final SqlTextCache KNOWN = new SqlTextCache(text -> List.copyOf(new Splitter(text).split()));
+    private static final SqlTextCache KNOWN = new SqlTextCache(SqlText::splitUncached);
 
     /** Matches the read-only pragmas that describe or check the schema. */
     private static final Pattern INTROSPECTION_PRAGMA =
@@ -97,86 +93,11 @@ public record SqlText(String sql, String verb, boolean returning) {
         return KNOWN.statements(text);
     }
 
-    /**
-     * The state of the statement splitter within a {@code CREATE TRIGGER}. A trigger's body contains semicolons, so the
-     * statement ends only at the token sequence {@code ; END ;}.
-     */
-    private enum Trigger {
-        NONE,
-        INSIDE,
-        BEHIND_SEMICOLON,
-        BEHIND_END
-    }
-
-    private static final class Splitter {
-        private final String text;
-        private final SqlTokens tokens;
-        private final List<SqlText> found = new ArrayList<>();
-        private int start = -1; // offset of the statement; negative before its first token
-        private int end;
-        private String verb = "";
-        private boolean returning;
-        private boolean creating;
-        private Trigger trigger = Trigger.NONE;
-        private int depth;
-
-        Splitter(String text) {
-            this.text = text;
-            this.tokens = new SqlTokens(text);
-        }
-
-        List<SqlText> split() {
-            while (tokens.next()) {
-                if (tokens.is(';') && (trigger == Trigger.NONE || trigger == Trigger.BEHIND_END)) {
-                    finish();
-                } else {
-                    start = start < 0 ? tokens.start() : start;
-                    end = tokens.end();
-                    token();
-                }
-            }
-            finish();
-            return found;
-        }
-
-        private void token() {
-            String word = tokens.word();
-            if (!word.isEmpty()) {
-                word(word);
-            } else if (tokens.is(';')) {
-                trigger = Trigger.BEHIND_SEMICOLON;
-            } else {
-                depth += tokens.is('(') ? 1 : tokens.is(')') ? -1 : 0;
-                trigger = trigger == Trigger.NONE ? Trigger.NONE : Trigger.INSIDE;
-            }
-        }
-
-        private void word(String word) {
-            returning |= depth == 0 && word.equals("RETURNING");
-            if (verb.isEmpty() || verb.equals("WITH") && depth == 0 && VERBS_AFTER_WITH.contains(word)) {
-                verb = word;
-            }
-            if (trigger != Trigger.NONE) {
-                boolean end = trigger == Trigger.BEHIND_SEMICOLON && word.equals("END");
-                trigger = end ? Trigger.BEHIND_END : Trigger.INSIDE;
-            } else if (word.equals("CREATE")) {
-                creating = verb.equals("CREATE") || verb.equals("EXPLAIN");
-            } else if (creating && !word.equals("TEMP") && !word.equals("TEMPORARY")) {
-                trigger = word.equals("TRIGGER") ? Trigger.INSIDE : Trigger.NONE;
-                creating = false;
-            }
-        }
-
-        private void finish() {
-            if (start >= 0) {
-                found.add(new SqlText(text.substring(start, end), verb, returning));
-            }
-            start = -1;
-            verb = "";
-            returning = false;
-            creating = false;
-            trigger = Trigger.NONE;
-            depth = 0;
-        }
+    private static List<SqlText> splitUncached(String text) {
+        List<SqlText> found = new ArrayList<>();
+        SqlSplitter splitter = new SqlSplitter(found::add);
+        splitter.add(text);
+        splitter.end();
+        return List.copyOf(found);
     }
 }

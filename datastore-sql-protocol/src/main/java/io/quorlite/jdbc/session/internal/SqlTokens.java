@@ -12,10 +12,22 @@ public final class SqlTokens {
     private final String text;
     private int start;
     private int end;
+    private String awaited = "";
 
     /** Creates a tokenizer that is positioned before the first token. */
     public SqlTokens(String text) {
+        this(text, 0);
+    }
+
+    /** Creates a tokenizer that starts at the offset {@code from}. */
+    SqlTokens(String text, int from) {
         this.text = text;
+        this.end = from;
+    }
+
+    /** Returns the closing delimiter of a quote or block comment that the input left open, or else an empty string. */
+    String awaited() {
+        return awaited;
     }
 
     /** Returns up to {@code max} leading tokens of {@code text}, exactly as written. */
@@ -88,7 +100,8 @@ public final class SqlTokens {
             return at + 1;
         }
         if (text.startsWith("--", at)) {
-            return indexAfter("\n", at);
+            int lineEnd = text.indexOf('\n', at);
+            return lineEnd < 0 ? text.length() : lineEnd + 1;
         }
         return text.startsWith("/*", at) ? indexAfter("*/", at + 2) : at;
     }
@@ -119,7 +132,11 @@ public final class SqlTokens {
 
     private int indexAfter(String closing, int from) {
         int at = text.indexOf(closing, from);
-        return at < 0 ? text.length() : at + closing.length();
+        if (at < 0) {
+            awaited = closing;
+            return text.length();
+        }
+        return at + closing.length();
     }
 
     /**
