@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Queries a database's tables, views and columns. */
 final class Catalog {
@@ -24,10 +25,6 @@ final class Catalog {
     List<String> tables() throws SQLException {
         return texts("SELECT name FROM " + ALL
                 + " WHERE type IN ('table', 'view') AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY lower(name)");
-    }
-
-    boolean has(String table) throws SQLException {
-        return tables().stream().anyMatch(table::equalsIgnoreCase);
     }
 
     /**
@@ -47,6 +44,35 @@ final class Catalog {
         }
     }
 
+    /**
+     * Returns the columns of a table or view, or an empty list if it does not exist.
+     *
+     * @param schema null to look the table up as SQL does
+     * @param generated whether to include generated columns
+     */
+    List<String> columns(@Nullable String schema, String table, boolean generated) throws SQLException {
+        return texts(
+                "SELECT name FROM pragma_table_xinfo(?, ?) WHERE hidden " + (generated ? "<> 1" : "= 0"),
+                table,
+                schema);
+    }
+
+    /** A foreign key: the child's columns {@code from} refer to the columns {@code to} of the table {@code parent}. */
+    record ForeignKey(String parent, List<String> from, List<String> to) {}
+
+    List<ForeignKey> foreignKeys(@Nullable String schema, String table) throws SQLException {
+        List<ForeignKey> keys = new ArrayList<>();
+        for (String id : texts("SELECT DISTINCT id FROM pragma_foreign_key_list(?, ?)", table, schema)) {
+            String rows = " FROM pragma_foreign_key_list(?1, ?2) k WHERE id = " + id + " ORDER BY seq";
+            String primaryKey = "(SELECT name FROM pragma_table_info(k.\"table\", ?2) WHERE pk = k.seq + 1)";
+            keys.add(new ForeignKey(
+                    texts("SELECT \"table\"" + rows, table, schema).get(0),
+                    texts("SELECT \"from\"" + rows, table, schema),
+                    texts("SELECT coalesce(\"to\", " + primaryKey + ", 'rowid')" + rows, table, schema)));
+        }
+        return keys;
+    }
+
     static List<String> names(ResultSetMetaData columns) throws SQLException {
         List<String> names = new ArrayList<>();
         for (int i = 1; i <= columns.getColumnCount(); i++) {
@@ -56,7 +82,7 @@ final class Catalog {
     }
 
     /** Runs a query, and returns the values of its first column. */
-    List<String> texts(String sql, String... parameters) throws SQLException {
+    List<String> texts(String sql, @Nullable String... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 statement.setString(i + 1, parameters[i]);

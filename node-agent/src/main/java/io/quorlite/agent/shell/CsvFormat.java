@@ -1,107 +1,119 @@
 package io.quorlite.agent.shell;
 
 import io.quorlite.agent.error.AgentException;
-import java.io.BufferedReader;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.shell.ImportOptions.Dialect;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.nio.charset.Charset;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/**
- * The detected encoding and separator of a CSV file.
- *
- * @param mark the length of the byte-order mark in bytes
- * @param lead the number of characters to skip before the first row; nonzero if the file starts with Excel's
- *     {@code sep=;} line
- */
-record CsvFormat(Charset charset, int mark, int lead, char separator) {
+/** The detection of a CSV file's separator. It reads the file only once, so the file may be a pipe. */
+final class CsvFormat {
     private static final String SEPARATORS = ",;\t|";
 
-    /** The number of rows that are parsed with each candidate separator to detect the file's separator. */
-    private static final int SAMPLE_ROWS = 50;
+    /** The line with which a file tells Excel its separator. */
+    private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)(\"?)sep=([^\"\r\n])\\1\\R");
 
-    static CsvFormat of(Path file) throws IOException {
-        InputFile encoding = InputFile.detect(file);
-        CsvFormat text = new CsvFormat(encoding.charset(), encoding.mark(), 0, ',');
-        try (Reader in = text.open(file)) {
-            char[] start = new char[6];
-            int length = in.read(start);
-            String line = new String(start, 0, Math.max(0, length));
-            if (line.regionMatches(true, 0, "sep=", 0, 4) && length > 5) {
-                int lead = start[5] == '\r' ? 7 : 6;
-                return new CsvFormat(text.charset, text.mark, lead, line.charAt(4));
-            }
+    /** The number of lines, after the skipped ones, that are parsed with each candidate separator. */
+    private static final int SAMPLE_LINES = 200;
+
+    private static final int SAMPLE_CHARS_MAX = 4 << 20;
+
+    /** The score that a separator gains if it gives all sampled rows the same number of cells. */
+    private static final int EVEN_BONUS = 1 << 24;
+
+    private CsvFormat() {}
+
+    /** Returns a parser that is positioned at the file's first row. */
+    static CsvReader open(TextLines lines, ImportOptions options) throws IOException {
+        List<String> sample = new ArrayList<>();
+        String line;
+        for (long chars = 0;
+                sample.size() < options.skip() + SAMPLE_LINES
+                        && chars < SAMPLE_CHARS_MAX
+                        && (line = lines.next()) != null;
+                chars += line.length()) {
+            sample.add(line);
         }
-        return new CsvFormat(text.charset, text.mark, 0, separator(file, text));
+        Matcher declared = SEPARATOR_LINE.matcher(sample.isEmpty() ? "" : sample.get(0));
+        int lead = declared.matches() ? 1 : 0;
+        char separator = options.separator() != null
+                ? options.separator()
+                : lead > 0 ? declared.group(2).charAt(0) : separator(sample, options);
+        Iterator<String> sampled = sample.listIterator(lead);
+        return new CsvReader(
+                () -> sampled.hasNext() ? sampled.next() : lines.next(),
+                separator,
+                options.dialect() == Dialect.ASCII,
+                options.trim(),
+                lead + 1);
     }
 
     /**
      * Detects the separator. Prefers one that gives all rows the same number of cells, and then the one that gives the
      * first row the most cells.
      */
-    private static char separator(Path file, CsvFormat text) throws IOException {
+    private static char separator(List<String> sample, ImportOptions options) throws IOException {
+        if (options.dialect() == Dialect.ASCII) {
+            return CsvReader.UNIT_SEPARATOR;
+        }
         char best = ',';
         int most = 1;
         for (char candidate : SEPARATORS.toCharArray()) {
-            int cells = score(file, new CsvFormat(text.charset, text.mark, 0, candidate));
+            int cells = score(sample, candidate, options.skip());
             if (cells > most) {
                 best = candidate;
                 most = cells;
             }
         }
-        return best;
+        if (options.dialect() != Dialect.CSV) {
+            return best;
+        }
+        if (most > EVEN_BONUS && score(sample, ',', options.skip()) <= 1) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "CSV",
+                    "--csv means commas, but the cells of " + options.file().path() + " are separated by "
+                            + describe(best) + ".",
+                    "Omit --csv or, to import each line as one cell, add --colsep ,");
+        }
+        return ',';
     }
 
     /**
-     * Returns a score for how well the separator of {@code form} fits the file; higher is better. The score is the
-     * first row's cell count, plus a large bonus if all sampled rows have that many cells.
+     * Returns a score for how well a separator fits the sample; higher is better. The score is the first row's cell
+     * count, plus a large bonus if all sampled rows have that many cells.
      */
-    private static int score(Path file, CsvFormat form) throws IOException {
-        try (Reader in = form.open(file)) {
-            CsvReader rows = new CsvReader(in, form.separator);
-            int first = 0;
-            boolean even = true;
-            @Nullable CsvRow row;
-            for (int i = 0; i < SAMPLE_ROWS && (row = rows.next()) != null; i++) {
-                if (!row.isEmpty()) {
+    private static int score(List<String> sample, char separator, int skip) throws IOException {
+        Iterator<String> lines = sample.iterator();
+        CsvReader rows = new CsvReader(() -> lines.hasNext() ? lines.next() : null, separator, false, false, 1);
+        int first = 0;
+        boolean even = true;
+        try {
+            rows.skip(skip);
+            for (CsvRow row = rows.next(); row != null; row = rows.next()) {
+                if (!row.isBlank()) {
                     first = first == 0 ? row.cells().size() : first;
                     even &= row.cells().size() == first;
                 }
             }
-            return first > 1 && even ? first + Short.MAX_VALUE : first;
         } catch (AgentException e) {
-            return 0; // quoting errors rule this separator out
+            even &= !lines.hasNext(); // the sample may end inside a quoted cell
         }
+        return first > 1 && even ? first + EVEN_BONUS : first;
     }
 
-    /** Opens the file, positioned at its first row. */
-    Reader open(Path file) throws IOException {
-        InputStream bytes = Files.newInputStream(file);
-        try {
-            bytes.skipNBytes(mark);
-            Reader in = new BufferedReader(new InputStreamReader(bytes, charset));
-            for (int i = 0; i < lead; i++) {
-                in.read();
-            }
-            return in;
-        } catch (IOException e) {
-            bytes.close();
-            throw e;
-        }
-    }
-
-    /** Describes the detected format, so that the user can check it. */
-    String describe() {
-        String between = switch (separator) {
+    /** Names a separator, so that the user can check it. */
+    static String describe(char separator) {
+        return switch (separator) {
             case ',' -> "commas";
             case ';' -> "semicolons";
             case '\t' -> "tabs";
+            case CsvReader.UNIT_SEPARATOR -> "ASCII separators";
             default -> "'" + separator + "'";
         };
-        return charset.name() + ", " + between;
     }
 }

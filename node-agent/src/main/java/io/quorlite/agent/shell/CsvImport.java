@@ -3,19 +3,14 @@ package io.quorlite.agent.shell;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,76 +27,39 @@ final class CsvImport {
     private final Connection connection;
     private final long transactionBytesMax;
     private final Catalog catalog;
+    private final Transactions transactions;
     private final AtomicBoolean cancelled = new AtomicBoolean();
 
     /**
      * Creates the importer.
      *
-     * @param transactionBytesMax the size in bytes of the largest file to import in one transaction; a larger file goes
-     *     through a staging table
+     * @param transactionBytesMax the size in bytes of the largest file to import in one transaction; a larger file is
+     *     first loaded into a staging table, in many transactions
      */
     CsvImport(Connection connection, long transactionBytesMax) {
         this.connection = connection;
         this.transactionBytesMax = transactionBytesMax;
         this.catalog = new Catalog(connection);
-    }
-
-    private record Options(Path file, String table, int skip, boolean header) {
-        static Options of(List<String> arguments) {
-            List<String> names = new ArrayList<>();
-            int skip = 0;
-            boolean header = true;
-            for (int i = 0; i < arguments.size(); i++) {
-                String word = arguments.get(i);
-                if (word.equals("--no-header")) {
-                    header = false;
-                } else if (word.equals("--skip") && i + 1 < arguments.size()) {
-                    skip = lines(arguments.get(++i));
-                } else {
-                    names.add(word);
-                }
-            }
-            if (names.size() != 2 || names.get(0).startsWith("--")) {
-                throw new AgentException(ExitCode.USAGE, "Usage: .import [--skip N] [--no-header] FILE TABLE");
-            }
-            Path path = InputFile.resolve(names.get(0));
-            return new Options(path, names.get(1), skip, header);
-        }
-
-        private static int lines(String text) {
-            try {
-                return Integer.parseUnsignedInt(text);
-            } catch (NumberFormatException e) {
-                throw new AgentException(ExitCode.USAGE, "--skip takes a number of lines, not '" + text + "'");
-            }
-        }
+        this.transactions = new Transactions(connection);
     }
 
     /** Runs the import and returns a summary for the user. */
     String run(List<String> arguments) throws SQLException, IOException {
         cancelled.set(false); // ignore a cancellation that arrived before this import started
-        Options options = Options.of(arguments);
-        CsvFormat format = CsvFormat.of(options.file);
-        try (Reader in = format.open(options.file)) {
-            CsvReader rows = new CsvReader(in, format.separator());
-            CsvRow first = next(rows, options.skip);
-            if (first == null) {
-                throw new AgentException(ExitCode.USAGE, "CSV", "There are no rows in " + options.file + ".", "");
+        ImportOptions options = ImportOptions.parse(arguments);
+        List<String> stored = catalog.columns(options.schema(), options.table(), false);
+        List<String> all = catalog.columns(options.schema(), options.table(), true);
+        try (TextLines lines = options.file().open()) {
+            CsvContent content = new CsvContent(lines, options, stored, all);
+            boolean large = options.file().sizeBytes() > transactionBytesMax;
+            if (stored.isEmpty()) {
+                intoNewTable(content, options, large);
+            } else if (large) {
+                appendLarge(content, options);
+            } else {
+                appendSmall(content, options, stored, all);
             }
-            boolean exists = catalog.has(options.table);
-            List<String> columns = options.header
-                    ? names(first)
-                    : exists
-                            ? catalog.columns(options.table)
-                            : numbered(first.cells().size());
-            if (exists) {
-                requireKnown(options.table, columns);
-            }
-            Content content = new Content(rows, first, options, columns);
-            String result = Files.size(options.file) > transactionBytesMax
-                    ? viaStagingTable(content, exists)
-                    : inTransaction(content, exists);
-            return result + " (" + format.describe() + ")";
+            return content.summary();
         }
     }
 
@@ -110,217 +68,149 @@ final class CsvImport {
         cancelled.set(true);
     }
 
-    private record Content(CsvReader rows, CsvRow first, Options wish, List<String> columns) {}
-
-    private String inTransaction(Content content, boolean exists) throws SQLException, IOException {
-        return atomically(() -> {
-            if (!exists) {
-                create(content.wish.table, content.columns);
-            }
-            return copy(content, content.wish.table);
+    private void intoNewTable(CsvContent content, ImportOptions options, boolean large)
+            throws SQLException, IOException {
+        String table = large ? stagingTable(options) : options.qualified(options.table());
+        Transactions.Work load = () -> {
+            transactions.execute("CREATE TABLE " + table + " ("
+                    + content.columns().stream()
+                            .map(name -> Names.quoted(name) + " TEXT")
+                            .collect(Collectors.joining(", "))
+                    + ")");
+            copy(content, table, false, options);
+        };
+        if (!large) {
+            transactions.atomically(load);
+            return;
+        }
+        withStagingTable(table, () -> {
+            load.run();
+            transactions.atomically(() -> {
+                requireOwn(table, content, options);
+                transactions.execute("ALTER TABLE " + table + " RENAME TO " + Names.quoted(options.table()));
+            });
         });
     }
 
-    private interface Work<T> {
-        T run() throws SQLException, IOException;
+    private void appendLarge(CsvContent content, ImportOptions options) throws SQLException, IOException {
+        StagedRows rows = new StagedRows(transactions, options, stagingTable(options), content.columns());
+        withStagingTable(rows.staging(), () -> {
+            stage(content, rows);
+            append(content, rows, () -> requireOwn(rows.staging(), content, options), () -> requireActive(options));
+        });
     }
 
-    /** Runs {@code work} atomically: in a new transaction, or in a savepoint if a transaction is open. */
-    private <T> T atomically(Work<T> work) throws SQLException, IOException {
-        boolean own = begin();
-        boolean done = false;
-        try {
-            T result = work.run();
-            execute(own ? "COMMIT" : "RELEASE import");
-            done = true;
-            return result;
-        } finally {
-            if (!done) {
-                undo(own ? "ROLLBACK" : "ROLLBACK TO import; RELEASE import");
+    /** Appends in one transaction. The staging table is never committed, so it cannot disturb another import. */
+    private void appendSmall(CsvContent content, ImportOptions options, List<String> stored, List<String> all)
+            throws SQLException, IOException {
+        String staging = options.qualified("append to " + options.table());
+        StagedRows rows = new StagedRows(transactions, options, staging, content.columns());
+        append(content, rows, () -> stage(content, rows), () -> {
+            try (TextLines lines = options.file().open()) {
+                stage(new CsvContent(lines, options, stored, all), rows);
             }
-        }
-    }
-
-    /** Begins a transaction and returns true or, if one is already open, sets a savepoint and returns false. */
-    private boolean begin() throws SQLException {
-        try {
-            execute("BEGIN");
-            return true;
-        } catch (SQLException e) {
-            execute("SAVEPOINT import");
-            return false;
-        }
+        });
     }
 
     /**
-     * Imports a file that is too large for one transaction. The rows go into a staging table, which is then renamed to
-     * the target table or appended to it.
+     * Appends the staged rows to the table, and drops the staging table.
+     *
+     * @param prepare runs first, in the same transaction
+     * @param prepareRetry runs before each attempt to find the line that has caused an error
      */
-    private String viaStagingTable(Content content, boolean exists) throws SQLException, IOException {
-        String table = Names.quoted(content.wish.table);
-        String stagingTable = "import into " + content.wish.table;
+    private void append(CsvContent content, StagedRows rows, Transactions.Work prepare, Transactions.Work prepareRetry)
+            throws SQLException, IOException {
+        try {
+            transactions.atomically(() -> {
+                prepare.run();
+                rows.append(content.lastLine());
+                requireActive(rows.options());
+                transactions.execute("DROP TABLE " + rows.staging());
+            });
+        } catch (SQLException e) {
+            OptionalLong line = rows.lineOf(e, content.lastLine(), prepareRetry);
+            if (line.isEmpty()) {
+                throw e;
+            }
+            AgentException error = SqlErrors.of(e);
+            throw new AgentException(
+                    error.exitCode(),
+                    error.code(),
+                    "Line " + line.getAsLong() + " of " + rows.options().file().path() + ": " + error.getMessage(),
+                    "No row was imported.");
+        }
+    }
+
+    private static String stagingTable(ImportOptions options) {
+        return options.qualified("import into " + options.table());
+    }
+
+    /** Runs {@code work}, which creates the staging table and must drop or rename it if it succeeds. */
+    private void withStagingTable(String staging, Transactions.Work work) throws SQLException, IOException {
         // an import that was killed may have left its staging table behind
-        execute("DROP TABLE IF EXISTS " + Names.quoted(stagingTable));
-        create(stagingTable, content.columns);
+        transactions.execute("DROP TABLE IF EXISTS " + staging);
         boolean done = false;
         try {
-            String result = copy(content, stagingTable);
-            String list = content.columns.stream().map(Names::quoted).collect(Collectors.joining(", "));
-            atomically(() -> {
-                if (exists) {
-                    execute("INSERT INTO " + table + " (" + list + ") SELECT " + list + " FROM "
-                            + Names.quoted(stagingTable) + " ORDER BY rowid");
-                    execute("DROP TABLE " + Names.quoted(stagingTable));
-                } else {
-                    execute("ALTER TABLE " + Names.quoted(stagingTable) + " RENAME TO " + table);
-                }
-                return result;
-            });
+            work.run();
             done = true;
-            return result;
         } finally {
             if (!done) {
-                undo("DROP TABLE IF EXISTS " + Names.quoted(stagingTable));
+                transactions.cleanUp("DROP TABLE IF EXISTS " + staging);
             }
         }
     }
 
-    private void execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
+    /** Throws if another import has replaced the staging table, which it cannot tell from that of a killed import. */
+    private void requireOwn(String staging, CsvContent content, ImportOptions options) throws SQLException {
+        if (Long.parseLong(catalog.texts("SELECT count(*) FROM " + staging).get(0)) != content.count()) {
+            throw new AgentException(
+                    ExitCode.OVERTAKEN,
+                    "Another .import into " + options.table() + " ran at the same time, so no row of "
+                            + options.file().path() + " was imported; retry after it has finished.");
         }
     }
 
-    /** Runs cleanup statements after a failure. Their errors are ignored, so that the original failure is reported. */
-    private void undo(String sql) {
-        for (String one : sql.split("; ")) {
-            try {
-                execute(one);
-            } catch (SQLException e) {
-                // The transaction has already been rolled back, or the connection is lost.
-            }
-        }
+    private void stage(CsvContent content, StagedRows rows) throws SQLException, IOException {
+        rows.create();
+        copy(content, rows.staging(), true, rows.options());
     }
 
-    private String copy(Content content, String table) throws SQLException, IOException {
-        Options options = content.wish;
-        List<String> columns = content.columns;
-        long count = 0;
-        long shorter = 0;
+    /** Inserts all rows into a table that has exactly their columns, preceded by the line number if requested. */
+    private void copy(CsvContent content, String table, boolean withLine, ImportOptions options)
+            throws SQLException, IOException {
+        int width = content.columns().size() + (withLine ? 1 : 0);
+        String sql = "INSERT INTO " + table + " VALUES (" + String.join(", ", Collections.nCopies(width, "?")) + ")";
         int rows = 0;
         int chars = 0;
-        try (PreparedStatement insert = connection.prepareStatement(insert(table, columns))) {
-            for (CsvRow row = options.header ? next(content.rows, 0) : content.first;
-                    row != null;
-                    row = next(content.rows, 0)) {
-                chars += add(insert, row, columns, content.first.line());
-                count++;
-                shorter += row.cells().size() < columns.size() ? 1 : 0;
+        try (PreparedStatement insert = connection.prepareStatement(sql)) {
+            List<@Nullable String> values;
+            while ((values = content.next()) != null) {
+                int parameter = 1;
+                if (withLine) {
+                    insert.setLong(parameter++, content.lastLine());
+                }
+                for (String value : values) {
+                    insert.setString(parameter++, value);
+                    chars += value == null ? 0 : value.length();
+                }
+                insert.addBatch();
                 if (++rows >= BATCH_ROWS || chars >= BATCH_CHARS) {
-                    send(insert, options);
+                    insert.executeBatch();
+                    requireActive(options);
                     rows = 0;
                     chars = 0;
                 }
             }
-            if (rows > 0) {
-                send(insert, options);
-            }
+            insert.executeBatch();
         }
-        return "Imported " + (count == 1 ? "1 row" : count + " rows") + " into " + options.table
-                + (shorter == 0 ? "" : ", " + shorter + " of them with fewer cells than columns") + ": "
-                + String.join(", ", columns);
+        requireActive(options);
     }
 
-    private void send(PreparedStatement insert, Options options) throws SQLException {
-        insert.executeBatch();
+    private void requireActive(ImportOptions options) {
         if (cancelled.get()) {
-            throw new AgentException(ExitCode.INTERRUPTED, "Interrupted: no row of " + options.file + " was imported.");
-        }
-    }
-
-    /** Returns the next non-empty row that starts after the first {@code skip} lines, or null at the end. */
-    private static @Nullable CsvRow next(CsvReader rows, int skip) throws IOException {
-        CsvRow row;
-        do {
-            row = rows.next();
-        } while (row != null && (row.isEmpty() || row.line() <= skip));
-        return row;
-    }
-
-    /**
-     * Returns the column names in a CSV header row. Trailing empty cells, which spreadsheets often add, are dropped.
-     */
-    private static List<String> names(CsvRow header) {
-        List<String> names = header.cells().stream()
-                .map(cell -> cell == null ? "" : cell.strip())
-                .collect(Collectors.toCollection(ArrayList::new));
-        while (names.get(names.size() - 1).isEmpty()) {
-            names.remove(names.size() - 1);
-        }
-        int unnamed = names.indexOf("");
-        if (unnamed >= 0) {
             throw new AgentException(
-                    ExitCode.USAGE,
-                    "CSV",
-                    "The CSV header in line " + header.line() + " has no name for column " + (unnamed + 1) + ".",
-                    "If the header is on a later line, use .import --skip N; if the file has no header, use"
-                            + " .import --no-header");
+                    ExitCode.INTERRUPTED,
+                    "Interrupted: no row of " + options.file().path() + " was imported.");
         }
-        return names;
-    }
-
-    private static List<String> numbered(int columns) {
-        return IntStream.rangeClosed(1, columns).mapToObj(i -> "column" + i).toList();
-    }
-
-    private void create(String table, List<String> columns) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE " + Names.quoted(table) + " ("
-                    + columns.stream().map(name -> Names.quoted(name) + " TEXT").collect(Collectors.joining(", "))
-                    + ")");
-        }
-    }
-
-    private void requireKnown(String table, List<String> columns) throws SQLException {
-        List<String> known = catalog.columns(table);
-        for (String column : columns) {
-            if (known.stream().noneMatch(column::equalsIgnoreCase)) {
-                throw new AgentException(
-                        ExitCode.USAGE,
-                        "CSV",
-                        "The CSV file has a column '" + CellText.visible(column, false)
-                                + "' that does not exist in table " + table + ".",
-                        "Columns of " + table + ": " + String.join(", ", known));
-            }
-        }
-    }
-
-    private static String insert(String table, List<String> columns) {
-        return "INSERT INTO " + Names.quoted(table) + " ("
-                + columns.stream().map(Names::quoted).collect(Collectors.joining(", ")) + ") VALUES ("
-                + Stream.generate(() -> "?").limit(columns.size()).collect(Collectors.joining(", ")) + ")";
-    }
-
-    /** Adds a CSV row to the JDBC batch of {@code insert}, and returns the row's length in characters. */
-    private static int add(PreparedStatement insert, CsvRow row, List<String> columns, int header) throws SQLException {
-        List<@Nullable String> cells = row.cells();
-        for (int i = columns.size(); i < cells.size(); i++) {
-            if (cells.get(i) != null) {
-                throw new AgentException(
-                        ExitCode.USAGE,
-                        "CSV",
-                        "Line " + row.line() + " of the CSV file has " + cells.size() + " cells, but line " + header
-                                + " defines " + columns.size() + (columns.size() == 1 ? " column." : " columns."),
-                        "If title lines precede the header, skip them with .import --skip N");
-            }
-        }
-        int chars = 0;
-        for (int i = 0; i < columns.size(); i++) {
-            String cell = i < cells.size() ? cells.get(i) : null;
-            insert.setString(i + 1, cell);
-            chars += cell == null ? 0 : cell.length();
-        }
-        insert.addBatch();
-        return chars;
     }
 }

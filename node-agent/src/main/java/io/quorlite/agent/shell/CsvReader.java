@@ -3,8 +3,6 @@ package io.quorlite.agent.shell;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import java.io.IOException;
-import java.io.PushbackReader;
-import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +14,54 @@ final class CsvReader {
 
     private static final int END = -1;
 
-    private final PushbackReader in;
-    private final char separator;
-    private int line = 1;
+    /** The separators of cells and rows in the ASCII format of {@code sqlite3}, which has no quoting. */
+    static final char UNIT_SEPARATOR = 0x1f;
 
-    CsvReader(Reader in, char separator) {
-        this.in = new PushbackReader(in);
+    private static final char RECORD_SEPARATOR = 0x1e;
+
+    /** A source of lines. */
+    interface Lines {
+        /** Returns the next line with its line break, or null at the end. */
+        @Nullable String next() throws IOException;
+    }
+
+    private final Lines lines;
+    private final char separator;
+    private final boolean ascii;
+    private final boolean trim;
+    private String text = ""; // the current line
+    private int position;
+    private long line;
+    private boolean lenient; // while skipping: a title such as "Q1" sales need not be valid CSV
+
+    /**
+     * Creates a parser.
+     *
+     * @param ascii whether to parse the ASCII format; each of its rows counts as a line
+     * @param trim whether to strip the whitespace around unquoted cells
+     * @param line the number of the first line
+     */
+    CsvReader(Lines lines, char separator, boolean ascii, boolean trim, int line) {
+        this.lines = lines;
         this.separator = separator;
+        this.ascii = ascii;
+        this.trim = trim;
+        this.line = line;
+    }
+
+    char separator() {
+        return separator;
+    }
+
+    /** Skips the rows that start in the next {@code count} lines. Returns the last of them, or null if there is none. */
+    @Nullable CsvRow skip(int count) throws IOException {
+        CsvRow last = null;
+        lenient = true;
+        for (long end = line + count; line < end && peek() != END; ) {
+            last = next();
+        }
+        lenient = false;
+        return last;
     }
 
     /**
@@ -31,26 +70,27 @@ final class CsvReader {
      * @throws AgentException if a quote is not closed, or text follows a closing quote
      */
     @Nullable CsvRow next() throws IOException {
-        int first = in.read();
-        if (first == END) {
+        if (peek() == END) {
             return null;
         }
-        in.unread(first);
-        int start = line;
+        long start = line;
+        boolean anyQuoted = false;
         List<@Nullable String> cells = new ArrayList<>();
         int end;
         do {
             StringBuilder cell = new StringBuilder();
-            end = in.read();
-            while (end == ' ') { // spaces may precede an opening quote
+            end = read();
+            while (end == ' ' && end != separator) { // spaces may precede an opening quote
                 cell.append(' ');
-                end = in.read();
+                end = read();
             }
-            boolean quoted = end == '"';
+            boolean quoted = end == '"' && !ascii;
+            anyQuoted |= quoted;
             end = quoted ? quoted(cell) : plain(cell, end);
-            cells.add(cell.isEmpty() && !quoted ? null : cell.toString());
+            String value = trim && !quoted ? cell.toString().strip() : cell.toString();
+            cells.add(value.isEmpty() && !quoted ? null : value);
         } while (end == separator);
-        return new CsvRow(start, cells);
+        return new CsvRow(start, cells, anyQuoted);
     }
 
     /**
@@ -61,25 +101,25 @@ final class CsvReader {
         int c = next;
         while (c != separator && !isEnd(c)) {
             append(cell, c, line);
-            c = in.read();
+            c = read();
         }
         return c;
     }
 
     private int quoted(StringBuilder cell) throws IOException {
-        int start = line;
+        long start = line;
         cell.setLength(0);
         while (true) {
-            int c = in.read();
+            int c = read();
             if (c == END) {
                 throw error(start, "unclosed quote (\")");
             }
             if (c == '"') {
-                int next = in.read();
+                int next = read();
                 if (next != '"') {
                     return afterQuote(next);
                 }
-            } else if (c == '\n') {
+            } else if (c == '\n' || (c == '\r' && peek() != '\n')) {
                 line++;
             }
             append(cell, c, start);
@@ -88,8 +128,11 @@ final class CsvReader {
 
     private int afterQuote(int next) throws IOException {
         int c = next;
-        while (c == ' ') {
-            c = in.read();
+        while (c == ' ' && c != separator) {
+            c = read();
+        }
+        if (lenient) {
+            return plain(new StringBuilder(), c);
         }
         if (c != separator && !isEnd(c)) {
             throw error(
@@ -99,7 +142,7 @@ final class CsvReader {
         return c;
     }
 
-    private static void append(StringBuilder cell, int c, int start) {
+    private static void append(StringBuilder cell, int c, long start) {
         if (cell.length() >= CELL_CHARS_MAX) {
             throw error(
                     start, "a cell is longer than " + CELL_CHARS_MAX + " characters; check for an unclosed quote (\")");
@@ -108,20 +151,35 @@ final class CsvReader {
     }
 
     private boolean isEnd(int c) throws IOException {
-        if (c == '\r') {
-            int next = in.read();
-            if (next != '\n' && next != END) {
-                in.unread(next);
-            }
+        if (ascii ? c != RECORD_SEPARATOR : c != '\r' && c != '\n') {
+            return c == END;
         }
-        if (c == '\r' || c == '\n') {
-            line++;
-            return true;
+        if (c == '\r' && peek() == '\n') {
+            position++;
         }
-        return c == END;
+        line++;
+        return true;
     }
 
-    private static AgentException error(int line, String problem) {
+    private int read() throws IOException {
+        int c = peek();
+        position += c == END ? 0 : 1;
+        return c;
+    }
+
+    private int peek() throws IOException {
+        if (position == text.length()) {
+            String next = lines.next();
+            if (next == null) {
+                return END;
+            }
+            text = next;
+            position = 0;
+        }
+        return text.charAt(position);
+    }
+
+    private static AgentException error(long line, String problem) {
         return new AgentException(ExitCode.USAGE, "CSV", "line " + line + " of the CSV file: " + problem, "");
     }
 }

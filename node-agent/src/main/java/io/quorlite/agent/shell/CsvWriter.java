@@ -37,7 +37,7 @@ final class CsvWriter implements RowsWriter {
     private String quoted(String text) {
         String shown = settings.terminal() ? CellText.visible(text, true) : text;
         boolean plain =
-                !shown.isEmpty() && shown.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
+                !shown.isBlank() && shown.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
         return plain ? shown : '"' + shown.replace("\"", "\"\"") + '"';
     }
 

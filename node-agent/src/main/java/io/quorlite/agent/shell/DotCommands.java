@@ -34,7 +34,7 @@ final class DotCommands {
         add("mode", "[MODE]", "sets the output format: table, csv, json or line", this::mode);
         add("headers", "on|off", "shows or hides column names", this::headers);
         add("width", "N", "truncates table cells to N characters; 0 for no limit", this::width);
-        add("import", "FILE TABLE", "imports a CSV file into a table", csvImport::run);
+        add("import", "FILE TABLE", "imports a CSV file; .import alone lists its options", csvImport::run);
         commands.addAll(shellCommands);
         commands.addAll(database.commands());
         add("quit", "", "exits the shell (or press Ctrl-D)", arguments -> {
@@ -78,7 +78,10 @@ final class DotCommands {
                 return command.action().run(words.subList(1, words.size()));
             }
         }
-        throw new AgentException(ExitCode.USAGE, "NO_COMMAND", "Unknown command " + words.get(0) + ".", "See: .help");
+        String hint = name.equals("separator")
+                ? ".import detects the separator; to name one, use .import --colsep CHAR"
+                : "See: .help";
+        throw new AgentException(ExitCode.USAGE, "NO_COMMAND", "Unknown command " + words.get(0) + ".", hint);
     }
 
     /** Splits a line into words, honouring quotes and ignoring trailing semicolons. */

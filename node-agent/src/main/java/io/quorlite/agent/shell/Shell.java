@@ -4,13 +4,11 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
-import java.io.Reader;
-import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -69,12 +67,13 @@ public final class Shell {
     }
 
     /**
-     * Runs a script until its end or {@code .quit}.
+     * Runs the script on standard input until its end or {@code .quit}. Each statement runs as soon as its last line
+     * has arrived.
      *
      * @throws AgentException at the first failure, with its line number; later statements are not run
      */
-    public void run(Reader script) throws IOException {
-        run(new BufferedReader(script));
+    public void run(InputStream script) throws IOException {
+        run(new TextLines(script, "standard input"));
     }
 
     /**
@@ -83,19 +82,25 @@ public final class Shell {
      */
     public void run(String text) throws IOException {
         oneLine = !text.strip().contains("\n");
-        run(new BufferedReader(new StringReader(text)));
+        // the byte order mark rules out any other encoding
+        run(new TextLines(new ByteArrayInputStream(('\ufeff' + text).getBytes(StandardCharsets.UTF_8)), "-c"));
     }
 
-    private void run(BufferedReader lines) throws IOException {
+    private void run(TextLines lines) throws IOException {
         int number = 0;
         String line;
-        while ((line = lines.readLine()) != null && !commands.isQuitRequested()) {
+        while (!commands.isQuitRequested() && (line = lines.next()) != null) {
             number++;
             if (cancelled) {
                 throw withLineNumber(
                         number, new AgentException(ExitCode.USAGE, "CANCELLED", "The script was interrupted.", ""));
             }
-            take(number == 1 ? withoutByteOrderMark(line) : line, number, false);
+            if (line.indexOf('\0') >= 0) { // SQLite would ignore the rest of the statement, such as its WHERE clause
+                throw withLineNumber(
+                        number, new AgentException(ExitCode.USAGE, "SQL cannot contain a zero byte; write char(0)"));
+            }
+            int lineBreak = line.endsWith("\r\n") ? 2 : line.endsWith("\n") || line.endsWith("\r") ? 1 : 0;
+            take(line.substring(0, line.length() - lineBreak), line.endsWith("\r"), number, false);
         }
         reader.end();
         statements(false);
@@ -125,28 +130,20 @@ public final class Shell {
                     ".read is nested more than " + READ_DEPTH_MAX
                             + " levels deep; check whether a script reads itself");
         }
-        InputFile script = InputFile.detect(InputFile.resolve(arguments.get(0)));
+        InputFile script = InputFile.named(arguments.get(0));
         StatementReader outerReader = reader;
         Path outerFile = file;
         reader = new StatementReader();
         file = script.path();
         readDepth++;
-        try (BufferedReader lines = Files.newBufferedReader(script.path(), script.charset())) {
+        try (TextLines lines = script.open()) {
             run(lines);
             return "";
-        } catch (CharacterCodingException e) {
-            throw new AgentException(
-                    ExitCode.USAGE,
-                    "File " + script.path() + " is not valid " + script.charset() + "; save it as UTF-8.");
         } finally {
             reader = outerReader;
             file = outerFile;
             readDepth--;
         }
-    }
-
-    private static String withoutByteOrderMark(String line) {
-        return line.startsWith("\ufeff") ? line.substring(1) : line;
     }
 
     /** A source of interactive input. */
@@ -174,13 +171,25 @@ public final class Shell {
             try {
                 cancelled = false;
                 commands.lineWidth(prompt.width());
+                requireIntact(typed);
                 for (String line : typed.split("\n", -1)) {
-                    take(line, 0, true);
+                    take(line, false, 0, true);
                 }
             } catch (RuntimeException failure) { // keep the session, and its temporary tables, on any error
                 reader.clear();
                 prompt.failed(ErrorTranslator.toAgentException(failure));
             }
+        }
+    }
+
+    /** Throws if the input contains U+FFFD, with which the line editor replaces invalid bytes. */
+    private static void requireIntact(String typed) {
+        if (typed.indexOf('\ufffd') >= 0) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "ENCODING",
+                    "The input contains the replacement character U+FFFD, so it was not run.",
+                    "Set the terminal and the locale to the same encoding. For the character itself, write char(65533).");
         }
     }
 
@@ -192,13 +201,27 @@ public final class Shell {
         return BARE_COMMANDS.matcher(line).matches();
     }
 
-    private void take(String line, int number, boolean interactive) throws IOException {
-        if (!reader.isUnfinished() && (line.startsWith(".") || (interactive && isBareCommand(line)))) {
-            reader.add("");
-            command(line.startsWith(".") ? line : "." + line.strip(), number);
+    /** Returns whether a line outside a statement is a dot command or, as in {@code sqlite3}, a {@code #} comment. */
+    static boolean isCommandOrComment(String line) {
+        String start = withoutIndentation(line);
+        return start.startsWith(".") || start.startsWith("#");
+    }
+
+    /** Strips leading whitespace, and the byte order mark of a script that was appended to another. */
+    private static String withoutIndentation(String line) {
+        return (line.startsWith("\ufeff") ? line.substring(1) : line).stripLeading();
+    }
+
+    private void take(String line, boolean carriageReturn, int number, boolean interactive) throws IOException {
+        if (!reader.isUnfinished() && (isCommandOrComment(line) || (interactive && isBareCommand(line)))) {
+            reader.add("", carriageReturn);
+            String typed = withoutIndentation(line);
+            if (!typed.startsWith("#")) {
+                command(typed.startsWith(".") ? typed : "." + typed, number);
+            }
             return;
         }
-        reader.add(line);
+        reader.add(line, carriageReturn);
         statements(interactive);
     }
 

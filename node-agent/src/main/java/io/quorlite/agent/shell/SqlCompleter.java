@@ -81,9 +81,10 @@ final class SqlCompleter implements Completer {
             if (text.startsWith(".")) {
                 return proposals;
             }
-            StatementReader words = new StatementReader();
-            words.add(text);
-            List<String> named = tables.stream().filter(words::mentions).toList();
+            List<String> words = ShellStatement.wordsOf(text);
+            List<String> named = tables.stream()
+                    .filter(table -> words.contains(table.toLowerCase(Locale.ROOT)))
+                    .toList();
             for (String table : named.isEmpty() ? tables : named) {
                 // if no table is named yet, offer all columns: users type them before FROM
                 proposals.addAll(catalog.columns(table));

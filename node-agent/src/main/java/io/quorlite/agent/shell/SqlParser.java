@@ -35,7 +35,7 @@ final class SqlParser extends DefaultParser {
     }
 
     static boolean isUnfinished(String text) {
-        if (text.startsWith(".") || Shell.isBareCommand(text)) {
+        if (Shell.isCommandOrComment(text) || Shell.isBareCommand(text)) {
             return false;
         }
         StatementReader reader = new StatementReader();

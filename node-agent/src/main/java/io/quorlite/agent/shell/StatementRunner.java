@@ -5,8 +5,6 @@ import java.io.PrintWriter;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 final class StatementRunner {
     /** The number of rows between checks for a closed output pipe. */
     private static final int OUTPUT_CHECK_ROWS = 1_000;
-
-    private static final Set<String> CHANGES = Set.of("insert", "update", "delete", "replace");
 
     private final Database database;
     private final PrintWriter out;
@@ -50,7 +46,7 @@ final class StatementRunner {
                         out.print(count == 1 ? "(1 row)\n" : "(" + count + " rows)\n");
                     }
                 }
-            } else if (printRowCount && CHANGES.contains(firstWord(sql.text()))) {
+            } else if (printRowCount && sql.sql().changesRows()) {
                 int count = statement.getUpdateCount();
                 out.print(count == 1 ? "(1 row changed)\n" : "(" + count + " rows changed)\n");
             }
@@ -58,10 +54,6 @@ final class StatementRunner {
             running.set(null);
             out.flush();
         }
-    }
-
-    private static String firstWord(String text) {
-        return text.split("\\W", 2)[0].toLowerCase(Locale.ROOT);
     }
 
     private long write(ResultSet rows, RowsWriter writer) throws SQLException {

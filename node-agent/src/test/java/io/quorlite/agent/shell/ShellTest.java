@@ -1,14 +1,19 @@
 package io.quorlite.agent.shell;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -20,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,7 +60,7 @@ class ShellTest {
 
     private String run(ShellSettings settings, String script) throws IOException {
         StringWriter out = new StringWriter();
-        shell(out, settings).run(new StringReader(script));
+        shell(out, settings).run(new ByteArrayInputStream(script.getBytes(UTF_8)));
         return out.toString();
     }
 
@@ -176,7 +182,8 @@ class ShellTest {
         StringWriter out = new StringWriter();
 
         assertThatThrownBy(() -> shell(out, ShellSettings.forPipe(Mode.CSV, false))
-                        .run(new StringReader(script.replace("\\n", "\n"))))
+                        .run(new ByteArrayInputStream(
+                                script.replace("\\n", "\n").getBytes(UTF_8))))
                 .isInstanceOf(AgentException.class)
                 .hasMessageStartingWith(message);
         assertThat(out).hasToString("1\n");
@@ -187,6 +194,94 @@ class ShellTest {
         assertThatThrownBy(() -> shell(new StringWriter(), ShellSettings.forPipe(Mode.CSV, false))
                         .run("SELECT nope;\n"))
                 .hasMessage("no such column: nope");
+    }
+
+    @Test
+    void decodesStandardInputAsReadDoes(@TempDir Path folder) throws Exception {
+        for (String charset : List.of("UTF-8", "UTF-16", "UTF-16LE", "windows-1252")) {
+            byte[] script = "SELECT 1;\r\nSELECT hex('Zoë');".getBytes(charset);
+            StringWriter out = new StringWriter();
+            Shell shell = shell(out, ShellSettings.forPipe(Mode.CSV, false));
+
+            shell.run(new ByteArrayInputStream(script));
+            shell.run(".read " + Files.write(folder.resolve("script.sql"), script));
+
+            assertThat(out).as(charset).hasToString("1\n5A6FC3AB\n".repeat(2));
+        }
+    }
+
+    @Test
+    void runsEachStatementOfPipeBeforeReadingOn() throws Exception {
+        StringWriter out = new StringWriter();
+        Deque<String> writes = new ArrayDeque<>(List.of("SELECT 1;\n", "SELECT 'Zoë'\n;\n", ".quit\n"));
+        List<String> printedBeforeRead = new ArrayList<>();
+        InputStream pipe = new InputStream() {
+            @Override
+            public int read() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public int read(byte[] buffer, int offset, int length) {
+                printedBeforeRead.add(out.toString());
+                byte[] written = writes.remove().getBytes(ISO_8859_1);
+                System.arraycopy(written, 0, buffer, offset, written.length);
+                return written.length;
+            }
+        };
+
+        shell(out, ShellSettings.forPipe(Mode.CSV, false)).run(pipe);
+
+        assertThat(printedBeforeRead).containsExactly("", "1\n", "1\nZoë\n");
+    }
+
+    @Test
+    void columnNamedTriggerDoesNotSwallowTheScript() throws Exception {
+        assertThat(run(Mode.CSV, "CREATE TABLE jobs (id INTEGER, trigger TEXT);\n.tables\n"))
+                .isEqualTo("jobs\n");
+    }
+
+    @Test
+    void keepsCarriageReturnInQuotesUnlessLinesEndWithIt() throws Exception {
+        assertThat(run(Mode.CSV, "SELECT hex('a\rb\r\nc') h;")).isEqualTo("h\n610D620A63\n");
+        assertThat(run(Mode.CSV, "SELECT -- old Mac\rhex('a\rb') h;\r.mode\r")).isEqualTo("h\n610A62\ncsv\n");
+    }
+
+    @Test
+    void acceptsIndentedCommandsAndHashComments() throws Exception {
+        assertThat(run(Mode.CSV, "# it's a comment\n  .mode\n\ufeff.mode\n")).isEqualTo("csv\ncsv\n");
+    }
+
+    @Test
+    void rejectsZeroByte() {
+        assertThatThrownBy(() -> run(Mode.CSV, "SELECT 1\0 WHERE 0;"))
+                .hasMessageStartingWith("line 1: SQL cannot contain");
+    }
+
+    @Test
+    void promptRejectsReplacementCharacter() throws Exception {
+        Typed typed = new Typed("SELECT 'Zo\ufffd';");
+        StringWriter out = new StringWriter();
+
+        shell(out, ShellSettings.forTerminal(Mode.CSV, true)).runInteractive(typed);
+
+        assertThat(out).hasToString("");
+        assertThat(typed.failures).singleElement().asString().contains("U+FFFD");
+    }
+
+    @Test
+    void csvOutputImportsAsTheSameRows(@TempDir Path folder) throws Exception {
+        String csv = run(Mode.CSV, """
+            CREATE TABLE t(a, b);
+            INSERT INTO t VALUES ('', ''), (' ', NULL), (NULL, NULL), ('x;y', '"' || char(13, 10)), (NULL, '');
+            SELECT * FROM t;""");
+
+        assertThat(run(
+                        Mode.JSON,
+                        ".import --keep-empty " + Files.writeString(folder.resolve("t.csv"), csv)
+                                + " copy\nSELECT * FROM copy"))
+                .startsWith("Imported 5 rows")
+                .endsWith(run(Mode.JSON, "SELECT * FROM t"));
     }
 
     /** A prompt that replays the given lines. */

@@ -36,8 +36,8 @@ class StatementReaderTest {
             """))
                 .extracting(ShellStatement::text)
                 .satisfiesExactly(
-                        first -> assertThat(first).startsWith("SELECT ';'").endsWith("here */ ;"),
-                        second -> assertThat(second).isEqualTo("SELECT\n2;"),
+                        first -> assertThat(first).startsWith("SELECT ';'").endsWith("'it''s;'"),
+                        second -> assertThat(second).isEqualTo("SELECT\n2"),
                         third -> assertThat(third).isEqualTo("SELECT 3"));
     }
 
@@ -48,19 +48,20 @@ class StatementReaderTest {
               SELECT CASE WHEN 1 THEN 2 END;
               -- the end;
               DELETE FROM b;
-            END;\
+            END\
             """;
 
-        assertThat(read(trigger + "\nSELECT 1;"))
+        assertThat(read(trigger + ";\nSELECT 1;"))
                 .extracting(ShellStatement::text)
-                .containsExactly(trigger, "SELECT 1;");
+                .containsExactly(trigger, "SELECT 1");
     }
 
     @Test
     void recordsLineNumbersAndIdentifiers() {
-        List<ShellStatement> statements = read("-- first\n\nSELECT 'history' FROM \"KV\";\nSELECT 2;");
+        List<ShellStatement> statements =
+                read("-- first\n\nSELECT 'history' FROM \"KV\";\nSELECT\n2; /*\n*/ SELECT 3; SELECT\n4;");
 
-        assertThat(statements).extracting(ShellStatement::line).containsExactly(3, 4);
+        assertThat(statements).extracting(ShellStatement::line).containsExactly(3, 4, 6, 6);
         assertThat(statements.get(0).words()).containsExactlyInAnyOrder("select", "from", "kv");
     }
 

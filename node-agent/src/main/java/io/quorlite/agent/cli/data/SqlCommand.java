@@ -14,8 +14,6 @@ import io.quorlite.agent.shell.Shell;
 import io.quorlite.agent.shell.ShellSettings;
 import io.quorlite.agent.shell.TerminalPrompt;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -114,6 +112,9 @@ public final class SqlCommand extends AgentCommand {
         if (revision < 0) {
             throw new AgentException(ExitCode.USAGE, "--revision: must not be negative, but is " + revision);
         }
+        if (command != null) {
+            SqlArgument.requireIntact(command, SqlArgument.OWN_COMMAND_LINE);
+        }
         try (Database database = database()) {
             Shell shell = new Shell(database, out(), settings(), this::isOutputClosed);
             if (command != null) {
@@ -121,7 +122,7 @@ public final class SqlCommand extends AgentCommand {
             } else if (Terminal.isInteractive()) {
                 runInteractive(shell);
             } else {
-                shell.run(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+                shell.run(System.in);
             }
             return ExitCode.OK;
         }
