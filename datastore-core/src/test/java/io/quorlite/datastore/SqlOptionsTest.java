@@ -223,6 +223,7 @@ class SqlOptionsTest {
     }
 
     @Test
+    @Full // waits for the idle limit of the write lock
     void replayNeverCommitsAnotherValueThanTheClientReceived() throws Exception {
         AtomicLong calls = new AtomicLong();
         DatastoreConfig config = DatastoreConfig.builder(temp)

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class CommitGroupCodec {
     private static final int FORMAT = 1;
 
-    private static final int ALONE = 1;
+    private static final int NEW_GROUP = 1;
     private static final int FOREIGN_KEYS_OFF = 1 << 1;
 
     private static final int COUNTS = 1;
@@ -51,7 +51,7 @@ final class CommitGroupCodec {
         out.number(group.sequence());
         out.fixedLong(group.baseHash());
         out.fixedLong(group.resultHash());
-        out.octet((group.singleTransaction() ? ALONE : 0) | (group.foreignKeysOff() ? FOREIGN_KEYS_OFF : 0));
+        out.octet((group.singleTransaction() ? NEW_GROUP : 0) | (group.foreignKeysOff() ? FOREIGN_KEYS_OFF : 0));
         out.fixedLong(group.timeMillis());
         List<String> inOrder = new ArrayList<>();
         Map<String, Integer> texts = texts(group, inOrder);
@@ -138,7 +138,7 @@ final class CommitGroupCodec {
                 sequence,
                 baseHash,
                 resultHash,
-                (flags & ALONE) != 0,
+                (flags & NEW_GROUP) != 0,
                 (flags & FOREIGN_KEYS_OFF) != 0,
                 timeMillis,
                 transactions);

@@ -24,7 +24,7 @@ public final class SqlFailure extends Exception {
         /** The transaction may have been committed, or may still be committed later. */
         OUTCOME_UNKNOWN,
         /** An internal signal that the call must run again, first in a new commit group. Clients never see it. */
-        ALONE,
+        NEW_GROUP,
         /** The statement was cancelled or timed out. Its transaction remains open. */
         CANCELLED,
         /** This member cannot serve the database. */
@@ -106,7 +106,7 @@ public final class SqlFailure extends Exception {
     }
 
     public static SqlFailure newGroup() {
-        return new SqlFailure(Kind.ALONE, "the transaction must run first in a commit group");
+        return new SqlFailure(Kind.NEW_GROUP, "the transaction must run first in a commit group");
     }
 
     /** Returns whether a failure of this kind always ends the transaction. */

@@ -133,11 +133,11 @@ public final class OpenCommitGroup {
     /**
      * Limits this group to the current transaction.
      *
-     * @throws SqlFailure of the kind {@code ALONE} if the group already has a finished transaction
+     * @throws SqlFailure of the kind {@code NEW_GROUP} if the group already has a finished transaction
      */
     void makeExclusive() throws SqlFailure {
         if (!finished.isEmpty()) {
-            throw new SqlFailure(SqlFailure.Kind.ALONE, "the transaction needs a commit group of its own");
+            throw SqlFailure.newGroup();
         }
         exclusive = true;
     }
@@ -145,7 +145,7 @@ public final class OpenCommitGroup {
     /**
      * Begins a transaction in this group.
      *
-     * @throws SqlFailure of the kind {@code ALONE} if the finished transactions have another foreign key setting
+     * @throws SqlFailure of the kind {@code NEW_GROUP} if the finished transactions have another foreign key setting
      */
     LeaderTransaction begin(TransactionTranscript transcript) throws SQLException, SqlFailure {
         if (current != null || exclusive && !finished.isEmpty()) {
@@ -155,7 +155,7 @@ public final class OpenCommitGroup {
         boolean enforces = !foreignKeysOff && !(transcript.guardsDrops() && writer.isDatabaseForeignKeysOff());
         if (enforces != enforcesForeignKeys) {
             if (!finished.isEmpty()) {
-                throw new SqlFailure(SqlFailure.Kind.ALONE, "the commit group has another foreign key setting");
+                throw new SqlFailure(SqlFailure.Kind.NEW_GROUP, "the commit group has another foreign key setting");
             }
             restart(enforces);
         }

@@ -79,7 +79,9 @@ final class ResponseGate {
         }
         try {
             scheduled.settings.barrier().await();
-            scheduler.confirm(scheduled);
+            if (!scheduler.confirm(scheduled)) {
+                throw SqlFailure.leaderChanged();
+            }
         } catch (SqlFailure failure) {
             SqlFailure reported = cancellationToConflict(failure);
             scheduler.abandon(scheduled, reported);

@@ -60,7 +60,7 @@ final class WriteCalls {
             if (reported == null) {
                 return Objects.requireNonNull(result);
             }
-            if (reported.kind() != SqlFailure.Kind.ALONE) {
+            if (reported.kind() != SqlFailure.Kind.NEW_GROUP) {
                 throw reported;
             }
         }

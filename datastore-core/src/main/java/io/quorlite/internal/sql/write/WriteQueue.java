@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The policy of a database's write lock: which transaction runs next, and when the open commit group is sealed. It only
- * decides; {@link WriteScheduler} carries the decisions out. Not thread-safe.
+ * decides; {@link WriteState} carries the decisions out. Not thread-safe.
  *
  * <p>Transactions get the lock in arrival order, and keep it until they end, as in SQLite. A transaction leaves the
  * commit group early in two ways:

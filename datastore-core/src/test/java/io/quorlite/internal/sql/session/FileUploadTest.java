@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +121,7 @@ class FileUploadTest {
     }
 
     @Test
+    @Full // waits for the idle limit of the write lock
     void replacesNonEmptyDatabaseAndRollsBackTransactionThatReadItsOldRows() throws Exception {
         execute("CREATE TABLE t(a, b); INSERT INTO t VALUES (100, zeroblob(500000))");
         assertFails(() -> replace(new byte[PAGE_BYTES]), "42000", "not a SQLite database");

@@ -12,6 +12,7 @@ import io.quorlite.internal.sql.statement.SqlRows;
 import io.quorlite.internal.sql.storage.InMemoryMember;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -137,6 +138,7 @@ public class TransactionRunnerTest {
 
     /** Otherwise an idle transaction that has inserted would conflict with every concurrent insert. */
     @Test
+    @Full // waits for the idle limit of the write lock
     void unreturnedRowidMayChangeOnReplay() throws Exception {
         one.begin(false);
         one.setReturnRowids(false);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryTest {
     private static final List<Member> THREE = List.of(member("n1", 1), member("n2", 2), member("n3", 3));
-    private static final MemberSettings ALONE = settings("default", "token", List.of());
+    private static final MemberSettings NEW_GROUP = settings("default", "token", List.of());
 
     @TempDir
     Path temp;
@@ -63,15 +63,15 @@ class DataDirectoryTest {
 
     @Test
     void refusesASecondHolderAndNamesItsPid() throws Exception {
-        try (DataDirectory held = DataDirectory.open(temp, ALONE)) {
+        try (DataDirectory held = DataDirectory.open(temp, NEW_GROUP)) {
             assertThat(held.identity().name()).isEqualTo("default");
 
-            assertThatThrownBy(() -> DataDirectory.open(temp, ALONE))
+            assertThatThrownBy(() -> DataDirectory.open(temp, NEW_GROUP))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(
                             "in use by process " + ProcessHandle.current().pid());
         }
-        openAndClose(temp, ALONE);
+        openAndClose(temp, NEW_GROUP);
     }
 
     @Test
@@ -99,29 +99,29 @@ class DataDirectoryTest {
 
     @Test
     void rejectsCorruptIdentityFile() throws Exception {
-        openAndClose(temp, ALONE);
+        openAndClose(temp, NEW_GROUP);
         Path file = temp.resolve("identity");
         byte[] content = Files.readAllBytes(file);
         content[20] ^= 1;
         Files.write(file, content);
 
-        assertThatThrownBy(() -> openAndClose(temp, ALONE))
+        assertThatThrownBy(() -> openAndClose(temp, NEW_GROUP))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("checksum");
     }
 
     @Test
     void rejectsUnknownFormatAndDataWithoutIdentity() throws Exception {
-        openAndClose(temp, ALONE);
+        openAndClose(temp, NEW_GROUP);
         Files.writeString(temp.resolve("VERSION"), "quorlite 3\n", StandardCharsets.US_ASCII);
-        assertThatThrownBy(() -> openAndClose(temp, ALONE))
+        assertThatThrownBy(() -> openAndClose(temp, NEW_GROUP))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("quorlite 3");
 
         Files.writeString(temp.resolve("VERSION"), "quorlite 1\n", StandardCharsets.US_ASCII);
         Files.delete(temp.resolve("identity"));
         Files.writeString(temp.resolve("raft/log"), "entries", StandardCharsets.US_ASCII);
-        assertThatThrownBy(() -> openAndClose(temp, ALONE))
+        assertThatThrownBy(() -> openAndClose(temp, NEW_GROUP))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no identity file");
     }
@@ -129,7 +129,7 @@ class DataDirectoryTest {
     @Test
     void writesFormat2OnceClusterVersionExceedsFirstRelease() throws Exception {
         for (boolean beyondFirst : List.of(false, true, true)) {
-            try (DataDirectory opened = DataDirectory.open(temp, ALONE)) {
+            try (DataDirectory opened = DataDirectory.open(temp, NEW_GROUP)) {
                 opened.clusterVersionSet(beyondFirst);
                 assertThat(opened.isFounding()).isFalse();
             }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SafetyVerdict
 @Full
 class DirectoryLockTest {
-    private static final MemberSettings ALONE =
+    private static final MemberSettings NEW_GROUP =
             new MemberSettings("default", "token", List.of(), new PeerAddress("127.0.0.1", 0), null, null);
 
     @TempDir
@@ -43,10 +43,10 @@ class DirectoryLockTest {
     @Test
     void staysHeldWhenASecondOpenIsRefused() throws Exception {
         Path directory = temp.resolve("data");
-        try (DataDirectory held = DataDirectory.open(directory, ALONE)) {
+        try (DataDirectory held = DataDirectory.open(directory, NEW_GROUP)) {
             assertThat(held.identity().name()).isEqualTo("default");
 
-            assertRefused(() -> DataDirectory.open(directory, ALONE));
+            assertRefused(() -> DataDirectory.open(directory, NEW_GROUP));
 
             assertThat(inAnotherProcess(directory)).contains("in use by " + self());
         }
@@ -56,7 +56,7 @@ class DirectoryLockTest {
     @Test
     void staysHeldWhenOfflineAccessIsRejected() throws Exception {
         Path directory = temp.resolve("data");
-        try (DataDirectory held = DataDirectory.open(directory, ALONE)) {
+        try (DataDirectory held = DataDirectory.open(directory, NEW_GROUP)) {
             assertThat(held.identity().name()).isEqualTo("default");
 
             assertRefused(() -> StoppedDirectory.open(directory));
