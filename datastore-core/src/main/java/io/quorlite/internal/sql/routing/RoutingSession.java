@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.internal.sql.statement.WritingQueries;
 import io.quorlite.internal.sql.session.ImportStatements;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Page;
@@ -109,7 +110,8 @@ final class RoutingSession implements Session {
 
     private static boolean isReading(Request request) {
         return request.transaction().readOnly()
-                || SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads);
+                || SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads)
+                        && !WritingQueries.isNamedIn(request.sql());
     }
 
     /**

@@ -40,6 +40,7 @@ final class PreparedStatements {
     private final CollationGuard collations;
     private final Map<String, Prepared> cache = new LinkedHashMap<>(16, 0.75f, true);
     private long schema = ChangeCounter.UNKNOWN;
+    private long generation; // counts the calls of invalidate
 
     PreparedStatements(Connection connection, CollationGuard collations) {
         this.connection = connection;
@@ -52,13 +53,15 @@ final class PreparedStatements {
         final PreparedStatement statement;
         final int parameters;
         final boolean cacheable;
+        final long generation;
         private List<Column> columns = List.of();
         private long schema = ChangeCounter.UNKNOWN; // the schema version for which the columns are valid
         // sqlite-jdbc returns the same object for every execution of a statement
         private @Nullable CoreResultSet resultSet;
 
-        Prepared(String sql, PreparedStatement statement) throws SQLException {
+        Prepared(String sql, PreparedStatement statement, long generation) throws SQLException {
             this.sql = sql;
+            this.generation = generation;
             this.statement = statement;
             this.parameters = statement.getParameterMetaData().getParameterCount();
             // A PRAGMA may take effect when it is prepared, so it must be prepared for each execution.
@@ -101,13 +104,26 @@ final class PreparedStatements {
     }
 
     /**
-     * Sets the current version of the database schema. Column metadata that was cached under another version is fetched
-     * again.
+     * Sets the current version of the database schema. Statements that were cached under another version are prepared again.
      *
      * @param number the version, or {@link ChangeCounter#UNKNOWN} to bypass cached column metadata
+     * @return whether the schema may have changed since the previous call
      */
-    void setSchemaVersion(long number) {
+    boolean setSchemaVersion(long number) {
+        boolean changed = number != schema || number == ChangeCounter.UNKNOWN;
         schema = number;
+        if (changed) {
+            invalidate();
+        }
+        return changed;
+    }
+
+    /**
+     * Makes all statements be prepared again before their next use. SQLite notices another connection's schema change only when a statement reads the database, which
+     * neither {@code EXPLAIN} nor {@link #describe} does.
+     */
+    void invalidate() {
+        generation++;
     }
 
     /** Runs a statement to completion with one set of parameters. */
@@ -256,7 +272,13 @@ final class PreparedStatements {
     /** Takes a statement out of the cache, or prepares it. The caller must pass it to {@link #release} or close it. */
     private Prepared take(String sql) throws SQLException {
         Prepared prepared = cache.remove(sql);
-        return prepared == null ? new Prepared(sql, connection.prepareStatement(sql)) : prepared;
+        if (prepared != null && prepared.generation == generation) {
+            return prepared;
+        }
+        if (prepared != null) {
+            prepared.statement.close();
+        }
+        return new Prepared(sql, connection.prepareStatement(sql), generation);
     }
 
     private void release(Prepared prepared) throws SQLException {

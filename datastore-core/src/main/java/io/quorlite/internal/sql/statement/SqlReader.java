@@ -89,10 +89,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         rollback = connection.prepareStatement("ROLLBACK");
     }
 
-    /**
-     * Classifies a statement, for example as a query or a write. The result may come from a cache. Cached traits of a
-     * query are always valid, but those of other statements may predate a schema change.
-     */
+    /** Classifies a statement, for example as a query or a write. The result is cached until the schema changes. */
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
         return classifier.isCached(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql));
@@ -169,7 +166,10 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
             gate.unlock();
         }
         state = changes.dataVersion() == stateBefore ? stateBefore : ChangeCounter.UNKNOWN;
-        statements.setSchemaVersion(changes.schemaVersion() == schemaBefore ? schemaBefore : ChangeCounter.UNKNOWN);
+        long schema = changes.schemaVersion() == schemaBefore ? schemaBefore : ChangeCounter.UNKNOWN;
+        if (statements.setSchemaVersion(schema)) {
+            classifier.schemaChanged();
+        }
     }
 
     /**

@@ -263,6 +263,7 @@ public final class SqlWriter implements AutoCloseable {
         deferredKeys = null;
         databaseForeignKeysOff = null;
         classifier.schemaChanged();
+        statements.invalidate();
         stack.invalidate();
     }
 
@@ -352,6 +353,13 @@ public final class SqlWriter implements AutoCloseable {
         } finally {
             restoreWritableSchema();
         }
+    }
+
+    /** Raises the schema's version number, so that all connections load the schema and the statistics again. */
+    public void raiseSchemaVersion() throws SQLException {
+        execute(connection, "PRAGMA main.schema_version = " + (int) (schemaVersion() + 1));
+        schemaChanged();
+        var unused = hasDeferredKeys(); // makes SQLite reload the schema, which EXPLAIN alone would not
     }
 
     public long schemaVersion() throws SQLException {

@@ -88,6 +88,7 @@ final class StatementAnalysis {
     private boolean writes;
     private boolean writesTemp;
     private boolean changesSchema;
+    private boolean analyzes;
     private boolean mayFail;
     private boolean writesVirtual;
     private boolean reachesVirtual;
@@ -97,6 +98,7 @@ final class StatementAnalysis {
     private boolean controlsTransaction;
     private boolean opensSchemaForWriting;
     private final Set<String> functions = new TreeSet<>();
+    private final Set<String> virtualTables = new HashSet<>();
     private final Set<String> pureFunctions = new TreeSet<>();
 
     private StatementAnalysis() {}
@@ -139,7 +141,12 @@ final class StatementAnalysis {
                 fails(p5);
             }
             case "SetCookie" -> changesSchema |= p2 == SCHEMA_COOKIE;
-            case "LoadAnalysis", "ParseSchema", "Expire" -> changesSchema = true;
+            case "LoadAnalysis" -> {
+                changesSchema = true;
+                analyzes = true;
+            }
+            case "ParseSchema", "Expire" -> changesSchema = true;
+            case "VOpen" -> virtualTables.add(String.valueOf(p4));
             case "Savepoint" -> savepoint = p4;
             case "AutoCommit" -> controlsTransaction = true;
             case "OpenWrite" -> opensSchemaForWriting |= p2 == SCHEMA_ROOT_PAGE && (p5 & ROOT_IN_REGISTER) == 0;
@@ -235,6 +242,21 @@ final class StatementAnalysis {
 
     boolean changesSchema() {
         return changesSchema;
+    }
+
+    /** Returns whether the statement is {@code ANALYZE}. */
+    boolean analyzes() {
+        return analyzes;
+    }
+
+    /** Returns whether the statement may run a trigger or a foreign key action. */
+    boolean hasTriggers() {
+        return programs > 1;
+    }
+
+    /** Returns the virtual tables that the statement reads, as addresses that identify them within the connection. */
+    Set<String> virtualTables() {
+        return virtualTables;
     }
 
     boolean mayFail() {

@@ -40,7 +40,9 @@ final class StatementClassifier {
 
     private static final Set<String> ROW_VERBS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
 
-    private static final Set<String> SCHEMA_VERBS = Set.of("CREATE", "DROP", "ANALYZE", "REINDEX");
+    private static final String TRIGGERS_ON_STATISTICS = "SELECT EXISTS(SELECT 1 FROM (SELECT type, sql FROM main.sqlite_schema"
+            + " UNION ALL SELECT type, sql FROM sqlite_temp_schema) WHERE type = 'trigger' AND instr(lower(sql), 'sqlite_stat'))";
+
     private static final Map<String, String> REFUSED_FUNCTIONS = Map.of(
             "sqlite_attach", "ATTACH is not replicated; open the other database by its own JDBC URL",
             "sqlite_detach", "DETACH is not replicated; open the other database by its own JDBC URL",
@@ -93,20 +95,11 @@ final class StatementClassifier {
         StatementTraits traits = cache.get(sql);
         if (traits == null) {
             traits = classified(sql);
-            if (sql.length() <= TEXT_LENGTH_MAX && !writesUnderOtherSchema(sql, traits)) {
+            if (sql.length() <= TEXT_LENGTH_MAX) {
                 cache.put(sql, traits);
             }
         }
         return traits;
-    }
-
-    /**
-     * Returns whether a statement is a query only because it has nothing to do in the current schema, like {@code DROP TABLE IF EXISTS}. Its traits must not be cached,
-     * because a read connection keeps its cache across schema changes.
-     */
-    private static boolean writesUnderOtherSchema(String sql, StatementTraits traits) {
-        return traits.role() == Role.QUERY
-                && SCHEMA_VERBS.contains(SqlTokens.first(sql, 1).get(0).toUpperCase(Locale.ROOT));
     }
 
     private StatementTraits classified(String sql) throws SqlFailure {
@@ -220,9 +213,10 @@ final class StatementClassifier {
         // By default, PRAGMA optimize considers only the tables that its own connection has queried, but queries run on
         // other connections.
         boolean optimizesAll = pragma.name().equals("optimize") && pragma.argument() == null;
-        Set<Effect> effects = pragma.defersConstraints()
-                ? Set.of(Effect.DEFERS_CONSTRAINTS)
-                : pragma.name().equals("schema_version") ? Set.of(Effect.EDITS_SCHEMA) : Set.of();
+        Set<Effect> effects = EnumSet.noneOf(Effect.class);
+        addIf(effects, Effect.DEFERS_CONSTRAINTS, pragma.defersConstraints());
+        addIf(effects, Effect.EDITS_SCHEMA, pragma.name().equals("schema_version"));
+        addIf(effects, Effect.ANALYZES, pragma.name().equals("optimize"));
         return StatementTraits.of(Role.WRITE, optimizesAll ? "PRAGMA optimize = 0x10012" : sql, effects);
     }
 
@@ -242,7 +236,8 @@ final class StatementClassifier {
         return StatementTraits.of(Role.QUERY, sql);
     }
 
-    private static StatementTraits classified(String sql, String verb, StatementAnalysis program) throws SqlFailure {
+    private StatementTraits classified(String sql, String verb, StatementAnalysis program)
+            throws SqlFailure, SQLException {
         refuse(program);
         if (program.isVacuum()) {
             return StatementTraits.of(Role.VACUUM, sql);
@@ -264,10 +259,21 @@ final class StatementClassifier {
         if (writes) {
             ReservedNames.rejectIncludingLiterals(sql);
         }
+        Set<Effect> effects = writes ? effects(sql, verb, program) : EnumSet.noneOf(Effect.class);
+        addIf(effects, Effect.ANALYZES, writes && program.analyzes() || WritingQueries.analyzes(connection, program));
+        addIf(effects, Effect.WRITES_VIRTUAL_TABLE, WritingQueries.optimizesIndex(program));
+        addIf(effects, Effect.EDITS_STATISTICS, writes && mayEditStatistics(sql, program));
+        if (!writes && !effects.isEmpty()) {
+            if (!WritingQueries.isNamedIn(sql)) { // a follower would not forward the query
+                throw SqlFailure.refused("the query writes to the database through a view that uses optimize() or"
+                        + " pragma_optimize, which is not supported; run the view's SELECT directly");
+            }
+            effects.add(Effect.WRITES_AS_QUERY);
+        }
         return new StatementTraits(
-                writes ? Role.WRITE : Role.QUERY,
+                writes || !effects.isEmpty() ? Role.WRITE : Role.QUERY,
                 sql,
-                writes ? effects(sql, verb, program) : Set.of(),
+                effects,
                 program.calledFunctions(),
                 timeless(program),
                 program.maySetRowid() ? Rowid.DEPENDS : program.setsRowid() ? Rowid.SET : Rowid.STAYS,
@@ -276,6 +282,11 @@ final class StatementClassifier {
                         Math.min(
                                 StatementLimits.VALUE_BYTES_MAX,
                                 COMPUTED_BYTES_MAX / Math.max(1, program.computedValues()))));
+    }
+
+    private boolean mayEditStatistics(String sql, StatementAnalysis program) throws SQLException {
+        return sql.toLowerCase(Locale.ROOT).contains("sqlite_stat")
+                || program.hasTriggers() && queryValue(TRIGGERS_ON_STATISTICS).equals("1");
     }
 
     private static Set<Effect> effects(String sql, String verb, StatementAnalysis program) {

@@ -43,6 +43,9 @@ public record StatementTraits(
         FAILS_HALFWAY,
         CHANGES_SCHEMA,
         EDITS_SCHEMA,
+        ANALYZES,
+        EDITS_STATISTICS,
+        WRITES_AS_QUERY,
         DEFERS_CONSTRAINTS,
         WRITES_VIRTUAL_TABLE,
         WRITES_TEMP
@@ -94,6 +97,21 @@ public record StatementTraits(
     /** Returns whether the statement writes to the schema table or sets its version directly, bypassing SQLite's checks. */
     public boolean editsSchema() {
         return effects.contains(Effect.EDITS_SCHEMA);
+    }
+
+    /** Returns whether the statement may run {@code ANALYZE}, which makes its connection use the new statistics. */
+    public boolean analyzes() {
+        return effects.contains(Effect.ANALYZES);
+    }
+
+    /** Returns whether the statement may change the query planner's statistics, with {@code ANALYZE} or by writing to their tables. */
+    public boolean changesStatistics() {
+        return analyzes() || effects.contains(Effect.EDITS_STATISTICS);
+    }
+
+    /** Returns whether the statement is one of the {@link WritingQueries}. */
+    public boolean writesAsQuery() {
+        return effects.contains(Effect.WRITES_AS_QUERY);
     }
 
     /** Returns whether the statement can cause constraints to be checked only at commit. */

@@ -56,6 +56,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private Mode mode = Mode.FIRST_RUN;
     private @Nullable StatementRecorder recorder;
     private @Nullable DropGuard dropGuard;
+    private @Nullable StatisticsChange statistics; // null until a statement may change them
     private SessionState sessionState;
     private int writes;
     private boolean changed;
@@ -80,6 +81,7 @@ public final class LeaderTransaction implements StatementExecutor {
         recorder = group.newRecorder(transcript.seed());
         dropGuard = transcript.guardsDrops() && group.enforcesForeignKeys() ? new DropGuard(writer) : null;
         foreignKeys.reset();
+        statistics = null;
         sessionState = transcript.sessionState();
         writes = 0;
     }
@@ -184,6 +186,12 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     private void beforeChange(StatementTraits traits) throws SQLException, SqlFailure {
+        if (recorder != null && traits.writesAsQuery()) {
+            throw StatementRecorder.unsupported("a SELECT that writes");
+        }
+        if (recorder == null && statistics == null && traits.changesStatistics()) {
+            statistics = new StatisticsChange(writer);
+        }
         foreignKeys.beforeChange(traits);
         if (!group.enforcesForeignKeys()) {
             dropGuard = null;
@@ -240,12 +248,19 @@ public final class LeaderTransaction implements StatementExecutor {
             if (wroteVirtualTable && changed) {
                 change(FLUSH, List.of(), group.timeMillis());
             }
+            publishStatistics();
             if (versionBeforeEdit != null) {
                 writer.finishSchemaEdit(Math.max(versionBeforeEdit, writer.schemaVersion()));
             }
         } catch (SQLException e) {
             rolledBack = true;
             throw undoStatement(SqliteError.of(e).failure());
+        }
+    }
+
+    private void publishStatistics() throws SQLException {
+        if (statistics != null && statistics.publish()) {
+            changedSchema = true;
         }
     }
 
@@ -392,6 +407,9 @@ public final class LeaderTransaction implements StatementExecutor {
         foreignKeys.afterChange(traits, succeeded, changed);
         if (traits.role() == Role.SETTING && succeeded) {
             writer.settingChanged(traits.sql());
+        }
+        if (traits.analyzes()) {
+            publishStatistics(); // now, so that a rollback also discards the statistics that this connection has loaded
         }
         if (traits.changesSchema()
                 || traits.editsSchema()
