@@ -111,8 +111,8 @@ public final class EtcdServices implements ServiceFamily {
                         : requests.wrap(authInterceptor.wrap(service)))
                 .toList();
         Probes health = new Probes(new StoreProbes(store), config.version(), config.clusterVersion());
-        EtcdMetrics metrics =
-                new EtcdMetrics(store, calls, requests, health.metrics(), config.version(), config.clusterVersion());
+        EtcdMetrics metrics = new EtcdMetrics(
+                store, calls, requests, health.metrics(), sql::addMetrics, config.version(), config.clusterVersion());
         Map<String, Probe> all = health.byPath();
         all.put("/metrics", query -> metrics.render());
         this.probes = Map.copyOf(all);

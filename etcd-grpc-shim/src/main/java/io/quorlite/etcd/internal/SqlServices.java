@@ -7,17 +7,20 @@ import io.quorlite.etcd.internal.auth.CallerTokens;
 import io.quorlite.etcd.internal.auth.HranaAuthenticator;
 import io.quorlite.etcd.internal.auth.UserSqlPermissions;
 import io.quorlite.etcd.internal.codec.StatusMapper;
+import io.quorlite.etcd.internal.metrics.HranaMetrics;
 import io.quorlite.jdbc.session.internal.remote.HostLimits;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
+import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.hrana.HranaService;
 import io.quorlite.server.internal.http.HttpService;
+import io.quorlite.server.internal.metrics.MetricsText;
 import io.quorlite.server.internal.sql.SessionService;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL services of the client port, JDBC's and Hrana, which share their threads and limits. Hrana is loaded at its first request. Thread-safe. */
 final class SqlServices {
-    private record Hrana(HranaService service, HranaAuthenticator authenticator) {}
+    private record Hrana(HranaService service, HranaAuthenticator authenticator, HranaMetrics metrics) {}
 
     private final Datastore store;
     private final AuthInterceptor auth;
@@ -45,17 +48,30 @@ final class SqlServices {
     HttpService http(boolean tokenRequired) {
         return exchange -> {
             Hrana loaded = Objects.requireNonNullElseGet(hrana, this::load);
-            loaded.service.serve(exchange, loaded.authenticator.authenticate(exchange, tokenRequired));
+            CallOrigin origin = exchange.origin();
+            loaded.service.serve(exchange, token -> loaded.authenticator.authenticate(token, origin, tokenRequired));
         };
     }
 
     private synchronized Hrana load() {
         Hrana loaded = hrana;
         if (loaded == null) {
-            loaded = new Hrana(new HranaService(host), new HranaAuthenticator(store, auth, tokens));
+            HranaMetrics metrics = new HranaMetrics();
+            loaded = new Hrana(
+                    new HranaService(
+                            host, metrics, () -> store.recentReplication().isLeader()),
+                    new HranaAuthenticator(store, auth, tokens),
+                    metrics);
             hrana = loaded;
         }
         return loaded;
+    }
+
+    void addMetrics(MetricsText text) {
+        Hrana loaded = hrana;
+        if (loaded != null) {
+            loaded.metrics.addTo(text);
+        }
     }
 
     void runHousekeeping() {

@@ -2,14 +2,14 @@ package io.quorlite.etcd.internal.auth;
 
 import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.hrana.HranaCaller;
-import io.quorlite.server.internal.http.HttpExchange;
 import io.quorlite.server.internal.sql.SqlPermissions;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Identifies the caller of an SQL request over HTTP. A token that is presented must be valid, even while authentication is disabled. Thread-safe. */
+/** Identifies the caller of an SQL request over HTTP or a WebSocket. A token that is presented must be valid, even while authentication is disabled. Thread-safe. */
 public final class HranaAuthenticator {
     private final Datastore store;
     private final AuthInterceptor connections;
@@ -26,11 +26,12 @@ public final class HranaAuthenticator {
     /**
      * Returns the caller, or empty if its credentials are missing or invalid. Does not block.
      *
+     * @param token the client's token, or an empty string
      * @param tokenRequired whether only an SQL token is accepted
      */
-    public CompletableFuture<Optional<HranaCaller>> authenticate(HttpExchange exchange, boolean tokenRequired) {
-        String token = exchange.token();
-        if (exchange.origin().monitoringOnly()) {
+    public CompletableFuture<Optional<HranaCaller>> authenticate(
+            String token, CallOrigin origin, boolean tokenRequired) {
+        if (origin.monitoringOnly()) {
             return CompletableFuture.completedFuture(
                     Optional.of(new HranaCaller("monitoring", database -> SqlPermissions.Level.NONE)));
         }
@@ -43,7 +44,7 @@ public final class HranaAuthenticator {
         if (!token.isEmpty()) {
             return logins.find(token).thenApply(found -> found.map(this::ofUser));
         }
-        Caller caller = connections.callerOf(exchange.origin());
+        Caller caller = connections.callerOf(origin);
         boolean anonymous = caller.equals(Caller.NOBODY) && store.logins().areNeeded();
         return CompletableFuture.completedFuture(anonymous ? Optional.empty() : Optional.of(ofUser(caller)));
     }

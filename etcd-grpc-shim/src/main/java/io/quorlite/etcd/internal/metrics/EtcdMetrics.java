@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ public final class EtcdMetrics {
     private final CallCounts calls;
     private final RequestMetrics requests;
     private final ProbeMetrics probes;
+    private final Consumer<MetricsText> sql;
     private final String version;
     private final String clusterVersion;
     private final AtomicReference<@Nullable CompletableFuture<HttpReply>> inFlight = new AtomicReference<>();
@@ -55,6 +57,7 @@ public final class EtcdMetrics {
     /**
      * Creates the renderer of the {@code /metrics} response.
      *
+     * @param sql adds the metrics of SQL requests
      * @param clusterVersion the etcd cluster version to report, as major.minor.patch
      */
     public EtcdMetrics(
@@ -62,12 +65,14 @@ public final class EtcdMetrics {
             CallCounts calls,
             RequestMetrics requests,
             ProbeMetrics probes,
+            Consumer<MetricsText> sql,
             String version,
             String clusterVersion) {
         this.store = store;
         this.calls = calls;
         this.requests = requests;
         this.probes = probes;
+        this.sql = sql;
         this.version = version;
         this.clusterVersion = clusterVersion.substring(0, clusterVersion.lastIndexOf('.'));
     }
@@ -117,6 +122,7 @@ public final class EtcdMetrics {
         network(text, status, replication.peers());
         requests.addTo(text);
         probes.addTo(text);
+        sql.accept(text);
         methods(text);
         ProcessMetrics.add(text);
         return text.toString();

@@ -16,19 +16,24 @@ import io.quorlite.server.internal.hrana.HranaRequest.Progress;
 import io.quorlite.server.internal.hrana.HranaRequest.Sequence;
 import io.quorlite.server.internal.hrana.HranaRequest.Step;
 import io.quorlite.server.internal.hrana.HranaRequest.StoreSql;
-import io.quorlite.server.internal.http.HttpExchange;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the operations of one HTTP request on a session, and writes their results. Blocks; not thread-safe. */
+/** Runs the operations of one request on a session, and writes their results. Blocks; not thread-safe. */
 final class HranaCall {
     private static final Set<String> TRANSACTION_VERBS =
             Set.of("BEGIN", "COMMIT", "END", "ROLLBACK", "SAVEPOINT", "RELEASE");
+
+    private static final Map<Class<?>, String> MEASURED_TYPES = Map.of(
+            Execute.class, "execute", Batch.class, "batch", Sequence.class, "sequence", Describe.class, "describe");
+
+    /** The code, for metrics, of an operation whose response the client did not read or that hit an internal error. */
+    private static final String ENDED_EARLY = "ENDED_EARLY";
 
     /** The approximate heap size of a value, without its text or bytes. */
     private static final long VALUE_BYTES = 48;
@@ -37,43 +42,70 @@ final class HranaCall {
         void accept(@Nullable Object[] row, boolean first) throws IOException;
     }
 
+    private interface ColumnConsumer {
+        void accept(List<Column> columns) throws IOException;
+    }
+
+    /** The destination of a cursor's entries. */
+    interface EntrySink {
+        /** Takes the entry that was just written. May send and remove any part of the buffer, and may block. */
+        void entryWritten() throws IOException;
+    }
+
+    private final HranaContext context;
+    private final String transport;
     private final HranaSession session;
-    private final HttpExchange exchange;
+    private final BooleanSupplier connected;
     private final SessionHost host;
     private final JsonBuffer out;
     private long heldBytes;
-    private int lineStart; // the size of the buffer after a cursor's last complete line
+    private int entryStart; // the size of the buffer after a cursor's last complete entry
+    private String code = HranaObserver.OK; // of the running operation's first error
 
-    HranaCall(HranaSession session, HttpExchange exchange, SessionHost host, JsonBuffer out) {
+    /** @param connected whether the client is still connected */
+    HranaCall(HranaContext context, String transport, HranaSession session, BooleanSupplier connected, JsonBuffer out) {
+        this.context = context;
+        this.transport = transport;
         this.session = session;
-        this.exchange = exchange;
-        this.host = host;
+        this.connected = connected;
+        this.host = context.host();
         this.out = out;
     }
 
-    /** Runs a pipeline. The response is buffered, because a statement that fails after some rows must yield only an error. */
-    void pipeline(List<Operation> operations, Supplier<String> batons) throws IOException {
-        out.raw("{\"results\":[");
-        for (int i = 0; i < operations.size(); i++) {
-            int start = out.raw(i == 0 ? "" : ",").size();
-            try {
-                session.requireOpen();
-                out.raw("{\"type\":\"ok\",\"response\":{\"type\":");
-                run(operations.get(i));
-                out.raw("}}");
-            } catch (HranaException e) {
-                out.truncate(start);
-                out.raw("{\"type\":\"error\",\"error\":").raw(e.json()).raw("}");
-            }
+    /** Runs an operation, and writes its response. After an exception, the caller must remove what was written. */
+    void run(Operation operation) throws HranaException, IOException {
+        session.requireOpen();
+        long begunNanos = System.nanoTime();
+        try {
+            out.raw("{\"type\":");
+            dispatch(operation);
+            out.raw("}");
+        } catch (HranaException e) {
+            failed(e.code());
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            failed(ENDED_EARLY);
+            throw e;
+        } finally {
+            observe(MEASURED_TYPES.get(operation.getClass()), begunNanos);
         }
-        out.raw("],\"baton\":").string(session.isClosed() ? null : batons.get()).raw(",\"base_url\":null}\n");
-        out.sendFullChunks(exchange);
     }
 
-    private void run(Operation operation) throws HranaException, IOException {
+    private void failed(String errorCode) {
+        code = code.equals(HranaObserver.OK) ? errorCode : code;
+    }
+
+    private void observe(@Nullable String type, long begunNanos) {
+        if (type != null) {
+            context.observer().completed(transport, type, code, System.nanoTime() - begunNanos);
+        }
+        code = HranaObserver.OK;
+    }
+
+    private void dispatch(Operation operation) throws HranaException, IOException {
         if (operation instanceof Execute statement) {
             out.raw("\"execute\",\"result\":");
-            execute(statement);
+            execute(statement, null);
         } else if (operation instanceof Batch batch) {
             out.raw("\"batch\",\"result\":");
             batch(batch.steps());
@@ -83,7 +115,7 @@ final class HranaCall {
         } else if (operation instanceof Sequence sequence) {
             out.string("sequence");
             for (SqlText text : session.statements(sequence.sql())) {
-                var unused = runStatement(text, new Object[0], columns -> {}, (row, first) -> {});
+                var unused = deliver(text, executeAlone(text, new Object[0]), columns -> {}, (row, first) -> {});
             }
         } else if (operation instanceof StoreSql store) {
             out.string("store_sql");
@@ -99,9 +131,11 @@ final class HranaCall {
         }
     }
 
-    private void execute(Execute statement) throws HranaException, IOException {
+    /** @param known the statement's result, or null if it has not run yet */
+    private void execute(Execute statement, @Nullable Result known) throws HranaException, IOException {
         Result result = runStatement(
                 statement,
+                known,
                 columns -> out.raw("{\"cols\":").columns(columns).raw(",\"rows\":["),
                 (row, first) -> out.raw(first ? "" : ",").row(row));
         out.raw("]");
@@ -118,6 +152,7 @@ final class HranaCall {
 
     private void batch(List<Step> steps) throws IOException {
         Progress progress = new Progress(new BitSet(), new BitSet(), session::isAutocommit);
+        StepGroups groups = context.leading().getAsBoolean() ? null : new StepGroups(session, steps, progress);
         out.raw("{\"step_results\":[");
         try (JsonBuffer errors = new JsonBuffer(host)) {
             for (int i = 0; i < steps.size(); i++) {
@@ -125,13 +160,18 @@ final class HranaCall {
                 String error = "null";
                 try {
                     if (steps.get(i).condition().test(progress)) {
-                        execute(steps.get(i).statement());
+                        requireClient();
+                        execute(steps.get(i).statement(), groups == null ? null : groups.resultOf(i));
                         progress.succeeded().set(i);
                     }
                 } catch (HranaException e) {
                     out.truncate(start);
                     progress.failed().set(i);
+                    failed(e.code());
                     error = e.json();
+                    if (groups != null) {
+                        groups.stepFailed(e);
+                    }
                 }
                 out.raw(progress.succeeded().get(i) ? "" : "null");
                 errors.raw(i == 0 ? "" : ",").raw(error);
@@ -153,61 +193,72 @@ final class HranaCall {
         out.raw(",\"is_readonly\":" + (text.onlyReads() || TRANSACTION_VERBS.contains(text.verb())) + "}");
     }
 
-    /** Runs a batch, and streams its results as lines, at the pace at which the client reads them. */
-    void cursor(List<Step> steps, String baton) throws IOException {
-        out.raw("{\"baton\":").string(baton).raw(",\"base_url\":null}");
-        endLine();
+    /** Runs a batch, and passes its results to the sink entry by entry. */
+    void cursor(List<Step> steps, EntrySink sink) throws IOException {
+        long begunNanos = System.nanoTime();
         Progress progress = new Progress(new BitSet(), new BitSet(), session::isAutocommit);
-        for (int i = 0; i < steps.size(); i++) {
-            if (!steps.get(i).condition().test(progress)) {
-                continue;
+        try {
+            for (int i = 0; i < steps.size(); i++) {
+                if (!steps.get(i).condition().test(progress)) {
+                    continue;
+                }
+                try {
+                    cursorStep(i, steps.get(i).statement(), sink);
+                    progress.succeeded().set(i);
+                } catch (HranaException e) {
+                    out.truncate(entryStart);
+                    out.raw("{\"type\":\"step_error\",\"step\":" + i + ",\"error\":" + e.json() + "}");
+                    progress.failed().set(i);
+                    failed(e.code());
+                }
+                endEntry(sink);
             }
-            try {
-                cursorStep(i, steps.get(i).statement());
-                progress.succeeded().set(i);
-            } catch (HranaException e) {
-                out.truncate(lineStart);
-                out.raw("{\"type\":\"step_error\",\"step\":" + i + ",\"error\":" + e.json() + "}");
-                progress.failed().set(i);
-            }
-            endLine();
+        } catch (IOException | RuntimeException e) {
+            failed(ENDED_EARLY);
+            throw e;
+        } finally {
+            observe("cursor", begunNanos);
         }
     }
 
-    private void cursorStep(int index, Execute statement) throws HranaException, IOException {
+    private void cursorStep(int index, Execute statement, EntrySink sink) throws HranaException, IOException {
         Result result = runStatement(
                 statement,
-                columns -> out.raw("{\"type\":\"step_begin\",\"step\":" + index + ",\"cols\":")
-                        .columns(columns)
-                        .raw("}\n"),
+                null,
+                columns -> {
+                    out.raw("{\"type\":\"step_begin\",\"step\":" + index + ",\"cols\":")
+                            .columns(columns)
+                            .raw("}");
+                    endEntry(sink);
+                },
                 (row, first) -> {
                     out.raw("{\"type\":\"row\",\"row\":").row(row).raw("}");
-                    endLine();
+                    endEntry(sink);
                 });
         out.raw("{\"type\":\"step_end\"");
         counts(result);
     }
 
-    private void endLine() throws IOException {
-        out.raw("\n").sendFullChunks(exchange);
-        lineStart = out.size();
+    private void endEntry(EntrySink sink) throws IOException {
+        sink.entryWritten();
+        entryStart = out.size();
     }
 
-    private Result runStatement(Execute statement, Consumer<List<Column>> columns, RowConsumer rows)
+    private Result runStatement(Execute statement, @Nullable Result known, ColumnConsumer columns, RowConsumer rows)
             throws HranaException, IOException {
         SqlText text = session.statement(statement.sql());
-        return runStatement(
-                text,
-                SqlParameters.bind(text.sql(), statement),
-                columns,
-                statement.wantsRows() ? rows : (row, first) -> {});
+        Result result = known != null ? known : executeAlone(text, SqlParameters.bind(text, statement));
+        return deliver(text, result, columns, statement.wantsRows() ? rows : (row, first) -> {});
     }
 
-    private Result runStatement(
-            SqlText text, @Nullable Object[] arguments, Consumer<List<Column>> columns, RowConsumer consumer)
-            throws HranaException, IOException {
+    private Result executeAlone(SqlText text, @Nullable Object[] arguments) throws HranaException, IOException {
         requireClient();
-        Result result = session.execute(text, arguments);
+        return session.execute(text, arguments);
+    }
+
+    /** Passes the columns and all rows of a result to the consumers, and returns the result. */
+    private Result deliver(SqlText text, Result result, ColumnConsumer columns, RowConsumer consumer)
+            throws HranaException, IOException {
         Rows rows = result.rows();
         Page page = rows == null ? new Page(List.of(), Page.END) : rows.first();
         long firstPageBytes = 0; // the result keeps the first page reachable
@@ -237,7 +288,7 @@ final class HranaCall {
 
     /** Sets the memory of the fetched rows, which a slow reader of a cursor keeps on the heap. */
     private void holdRows(long bytes) throws HranaException {
-        if (bytes > Math.max(heldBytes, HranaService.SMALL_BYTES) && host.isFull()) {
+        if (bytes > Math.max(heldBytes, HranaContext.SMALL_BYTES) && host.isFull()) {
             throw HranaException.outOfMemory();
         }
         host.addHeldBytes(bytes - heldBytes);
@@ -245,20 +296,20 @@ final class HranaCall {
     }
 
     private static long heapBytes(Page page) {
+        return page.rows().stream().mapToLong(HranaCall::heapBytes).sum();
+    }
+
+    static long heapBytes(@Nullable Object[] values) {
         long bytes = 0;
-        for (@Nullable Object[] row : page.rows()) {
-            for (Object value : row) {
-                bytes += VALUE_BYTES
-                        + (value instanceof String text
-                                ? text.length()
-                                : value instanceof byte[] blob ? blob.length : 0);
-            }
+        for (Object value : values) {
+            bytes += VALUE_BYTES
+                    + (value instanceof String text ? text.length() : value instanceof byte[] blob ? blob.length : 0);
         }
         return bytes;
     }
 
     private void requireClient() throws IOException {
-        if (!exchange.isOpen()) {
+        if (!connected.getAsBoolean()) {
             throw new IOException("the client has disconnected");
         }
     }

@@ -1,10 +1,35 @@
 package io.quorlite.server.internal.hrana;
 
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.server.internal.sql.AuthorizedSession;
 import io.quorlite.server.internal.sql.SqlPermissions;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * An authenticated client.
  *
  * @param identity equal for all requests of the same token or user; only its owner may continue a stream
  */
-public record HranaCaller(String identity, SqlPermissions permissions) {}
+public record HranaCaller(String identity, SqlPermissions permissions) {
+    /** Returns the caller of an authentication that has completed. */
+    static HranaCaller of(CompletableFuture<Optional<HranaCaller>> authentication) throws HranaException {
+        if (authentication.isCompletedExceptionally()) {
+            throw HranaException.of(
+                    Condition.UNREACHABLE,
+                    "cannot check the token, because this node cannot reach a quorum; retry later, or use another node");
+        }
+        return authentication
+                .join()
+                .orElseThrow(
+                        () -> new HranaException(
+                                "UNAUTHORIZED",
+                                "the bearer token is missing, unknown, expired or revoked; to create one: node-agent sql token create DATABASE"));
+    }
+
+    void requireAccess(String database) throws HranaException {
+        if (permissions.on(database) == SqlPermissions.Level.NONE) {
+            throw HranaException.of(AuthorizedSession.denied(database));
+        }
+    }
+}

@@ -4,12 +4,16 @@ import com.google.gson.JsonObject;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.server.internal.http.HttpExchange;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** An error that a Hrana client receives. It has no stack trace, because most errors are routine. */
 final class HranaException extends Exception {
     private static final long serialVersionUID = 1;
+    private static final Logger LOG = LoggerFactory.getLogger(HranaService.class);
     private static final int MESSAGE_LENGTH_MAX = 1_000;
 
     /** The codes that decide whether a client may retry. They are repeated in the message, because some clients hide the code. */
@@ -61,6 +65,21 @@ final class HranaException extends Exception {
         return of(
                 Condition.NO_MEMORY,
                 "the node has reached its memory limit for SQL requests and responses; retry later, or select fewer rows");
+    }
+
+    static HranaException streamClosed(String reason) {
+        return new HranaException("STREAM_CLOSED", "the stream is closed; open a new one. Cause: " + reason);
+    }
+
+    /** Returns the error for a request that stopped at an unknown point. Logs the cause, unless it is a disconnect or a limit. */
+    static HranaException endedEarly(Throwable cause) {
+        if (cause instanceof IOException || cause instanceof JsonBuffer.FullException) {
+            return of(
+                    Condition.OUTCOME_UNKNOWN,
+                    "the request ended early, and some statements may have been committed: " + cause.getMessage());
+        }
+        LOG.warn("an SQL request over HTTP failed", cause);
+        return of(Condition.OUTCOME_UNKNOWN, "internal error; see the node's log");
     }
 
     String code() {

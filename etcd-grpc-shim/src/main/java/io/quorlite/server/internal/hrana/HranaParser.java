@@ -10,6 +10,7 @@ import io.quorlite.server.internal.hrana.HranaRequest.Close;
 import io.quorlite.server.internal.hrana.HranaRequest.CloseSql;
 import io.quorlite.server.internal.hrana.HranaRequest.Describe;
 import io.quorlite.server.internal.hrana.HranaRequest.Execute;
+import io.quorlite.server.internal.hrana.HranaRequest.Form;
 import io.quorlite.server.internal.hrana.HranaRequest.GetAutocommit;
 import io.quorlite.server.internal.hrana.HranaRequest.Operation;
 import io.quorlite.server.internal.hrana.HranaRequest.Progress;
@@ -28,11 +29,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the JSON body of one request. Fields may come in any order; unknown and null fields are ignored. The parser
+ * Parses the JSON of one HTTP request or WebSocket message. Fields may come in any order; unknown and null fields are ignored. The parser
  * builds no tree, so its memory is proportional to the body's size. Gson limits the nesting depth, as for etcd's gateway.
  */
 final class HranaParser {
@@ -41,23 +43,42 @@ final class HranaParser {
     }
 
     private final JsonReader json;
+    private final IntFunction<@Nullable String> storedSql;
     private int stepIndex;
 
-    private HranaParser(String body) {
+    private HranaParser(String body, IntFunction<@Nullable String> storedSql) {
+        this.storedSql = storedSql;
         json = new JsonReader(new StringReader(body.startsWith("\ufeff") ? body.substring(1) : body));
         json.setStrictness(Strictness.STRICT);
     }
 
-    static HranaRequest parse(byte[] body, boolean cursor) throws HranaException {
-        HranaParser parser;
+    static HranaRequest parse(byte[] body, Form form) throws HranaException {
+        HranaParser parser = of(body, id -> null);
+        return parser.document(() -> parser.request(form));
+    }
+
+    /** @param storedSql returns the SQL string that is stored under an id, or null */
+    static SocketMessage parseMessage(byte[] message, IntFunction<@Nullable String> storedSql) throws HranaException {
+        HranaParser parser = of(message, storedSql);
+        return parser.document(parser::message);
+    }
+
+    private static HranaParser of(byte[] body, IntFunction<@Nullable String> storedSql) throws HranaException {
         try {
-            parser = new HranaParser(
-                    UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString());
+            return new HranaParser(
+                    UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString(), storedSql);
         } catch (CharacterCodingException e) {
             throw new HranaException("INVALID_REQUEST", "the request body is not valid UTF-8");
         }
+    }
+
+    private <T> T document(Element<T> root) throws HranaException {
         try {
-            return parser.request(cursor);
+            T value = root.read();
+            if (json.peek() != JsonToken.END_DOCUMENT) {
+                throw invalid("text follows the request");
+            }
+            return value;
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
             // Gson's messages also have advice for Java programmers.
             String reason = String.valueOf(e.getMessage())
@@ -69,51 +90,121 @@ final class HranaParser {
         }
     }
 
-    private HranaRequest request(boolean cursor) throws IOException {
+    private HranaRequest request(Form form) throws IOException {
         String baton = null;
         List<Operation> operations = null;
-        String wanted = cursor ? "batch" : "requests";
+        String wanted = switch (form) {
+            case PIPELINE -> "requests";
+            case CURSOR, BATCH -> "batch";
+            case EXECUTE -> "stmt";
+        };
         for (String field = firstField(); field != null; field = nextField()) {
-            if (field.equals("baton")) {
+            if (field.equals("baton") && (form == Form.PIPELINE || form == Form.CURSOR)) {
                 baton = json.nextString();
             } else if (field.equals(wanted)) {
-                operations = cursor ? List.of(batch()) : list(this::operation);
+                operations = switch (form) {
+                    case PIPELINE -> list(() -> operation(fields()));
+                    case CURSOR, BATCH -> List.of(batch());
+                    case EXECUTE -> List.of(statement());
+                };
             } else {
                 json.skipValue();
             }
         }
-        if (json.peek() != JsonToken.END_DOCUMENT) {
-            throw invalid("text follows the request");
-        }
-        return new HranaRequest(baton, required(operations, wanted), cursor);
+        return new HranaRequest(baton, required(operations, wanted), form);
     }
 
-    private Operation operation() throws IOException {
+    private SocketMessage message() throws IOException {
         String type = null;
-        String sql = null;
+        String token = "";
         Integer id = null;
-        Execute statement = null;
-        Batch batch = null;
+        SocketMessage.Body body = null;
         for (String field = firstField(); field != null; field = nextField()) {
             switch (field) {
                 case "type" -> type = json.nextString();
-                case "sql" -> sql = json.nextString();
-                case "sql_id" -> id = json.nextInt();
-                case "stmt" -> statement = statement();
-                case "batch" -> batch = batch();
+                case "jwt" -> token = json.nextString();
+                case "request_id" -> id = json.nextInt();
+                case "request" -> body = body(fields());
                 default -> json.skipValue();
             }
         }
         return switch (required(type, "type")) {
-            case "execute" -> required(statement, "stmt");
-            case "batch" -> required(batch, "batch");
-            case "sequence" -> new Sequence(source(sql, id));
-            case "describe" -> new Describe(source(sql, id));
-            case "store_sql" -> new StoreSql(required(id, "sql_id"), required(sql, "sql"));
-            case "close_sql" -> new CloseSql(required(id, "sql_id"));
+            case "hello" -> new SocketMessage.Hello(token);
+            case "request" -> new SocketMessage.Request(required(id, "request_id"), required(body, "request"));
+            default -> throw invalid("unknown message type " + type);
+        };
+    }
+
+    /** The fields of a request of any type. */
+    private static final class Fields {
+        @Nullable String type;
+
+        @Nullable String sql;
+
+        @Nullable Integer sqlId;
+
+        @Nullable Integer streamId;
+
+        @Nullable Integer cursorId;
+
+        @Nullable Long maxCount;
+
+        @Nullable Execute statement;
+
+        @Nullable Batch batch;
+    }
+
+    private Fields fields() throws IOException {
+        Fields fields = new Fields();
+        for (String field = firstField(); field != null; field = nextField()) {
+            switch (field) {
+                case "type" -> fields.type = json.nextString();
+                case "sql" -> fields.sql = json.nextString();
+                case "sql_id" -> fields.sqlId = json.nextInt();
+                case "stream_id" -> fields.streamId = json.nextInt();
+                case "cursor_id" -> fields.cursorId = json.nextInt();
+                case "max_count" -> fields.maxCount = Math.max(0, json.nextLong());
+                case "stmt" -> fields.statement = statement();
+                case "batch" -> fields.batch = batch();
+                default -> json.skipValue();
+            }
+        }
+        return fields;
+    }
+
+    private SocketMessage.Body body(Fields fields) {
+        return switch (required(fields.type, "type")) {
+            case "open_stream" -> new SocketMessage.OpenStream(required(fields.streamId, "stream_id"));
+            case "close_stream" -> new SocketMessage.CloseStream(required(fields.streamId, "stream_id"));
+            case "open_cursor" ->
+                new SocketMessage.OpenCursor(
+                        required(fields.streamId, "stream_id"),
+                        required(fields.cursorId, "cursor_id"),
+                        required(fields.batch, "batch"));
+            case "fetch_cursor" ->
+                new SocketMessage.FetchCursor(
+                        required(fields.cursorId, "cursor_id"), required(fields.maxCount, "max_count"));
+            case "close_cursor" -> new SocketMessage.CloseCursor(required(fields.cursorId, "cursor_id"));
+            case "store_sql", "close_sql" -> new SocketMessage.OnSocket(operation(fields));
+            case "close" -> throw invalid("unknown request type close");
+            default -> {
+                Operation operation = operation(fields);
+                yield new SocketMessage.OnStream(required(fields.streamId, "stream_id"), operation);
+            }
+        };
+    }
+
+    private Operation operation(Fields fields) {
+        return switch (required(fields.type, "type")) {
+            case "execute" -> required(fields.statement, "stmt");
+            case "batch" -> required(fields.batch, "batch");
+            case "sequence" -> new Sequence(source(fields.sql, fields.sqlId));
+            case "describe" -> new Describe(source(fields.sql, fields.sqlId));
+            case "store_sql" -> new StoreSql(required(fields.sqlId, "sql_id"), required(fields.sql, "sql"));
+            case "close_sql" -> new CloseSql(required(fields.sqlId, "sql_id"));
             case "get_autocommit" -> new GetAutocommit();
             case "close" -> new Close();
-            default -> throw invalid("unknown request type " + type);
+            default -> throw invalid("unknown request type " + fields.type);
         };
     }
 
@@ -121,7 +212,7 @@ final class HranaParser {
         if ((sql == null) == (id == null)) {
             throw invalid("exactly one of sql and sql_id must be set");
         }
-        return new SqlSource(sql, id == null ? 0 : id);
+        return id == null ? new SqlSource(sql, 0) : new SqlSource(storedSql.apply(id), id);
     }
 
     private Execute statement() throws IOException {

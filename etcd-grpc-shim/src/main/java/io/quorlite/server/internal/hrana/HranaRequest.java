@@ -8,12 +8,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a pipeline or cursor request.
+ * The body of an HTTP request.
  *
  * @param baton the baton of the stream to continue; null to open a stream
- * @param operations the protocol's stream requests; for a cursor, one {@link Batch}
+ * @param operations the protocol's stream requests; exactly one, except in a pipeline
  */
-record HranaRequest(@Nullable String baton, List<Operation> operations, boolean cursor) {
+record HranaRequest(@Nullable String baton, List<Operation> operations, Form form) {
+    /** The endpoint of a request. The last two are those of version 1, whose stream ends with the request. */
+    enum Form {
+        PIPELINE,
+        CURSOR,
+        EXECUTE,
+        BATCH
+    }
+
     sealed interface Operation {}
 
     /** An SQL string, or the id of a stored one if {@code text} is null. */

@@ -4,6 +4,7 @@ import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Page;
 import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
@@ -11,11 +12,11 @@ import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.internal.DriverPragma;
 import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
+import io.quorlite.jdbc.session.internal.remote.LastWriteTracker;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import io.quorlite.server.internal.hrana.HranaRequest.SqlSource;
-import java.util.HashMap;
+import io.quorlite.server.internal.hrana.StreamState.Kind;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * beginning. One thread at a time may use a session, except for {@link #cancel}.
  */
 final class HranaSession implements AutoCloseable {
-    private static final int STORED_MAX = 256;
     private static final int PAGE_ROWS = 32_768; // the session also limits a page's bytes
     private static final Result NOTHING = new Result(null, 0, null);
 
     private final Session session;
-    private final SessionHost host;
-    private final Map<Integer, String> stored = new HashMap<>();
+    private final StoredSql stored;
+    private final LastWriteTracker lastWrite;
+    private @Nullable Boolean foreignKeys; // as set by the client
     private Transaction settings = Transaction.DEFERRED.guardDrops(true);
     private @Nullable HranaException abortCause;
 
@@ -38,20 +39,43 @@ final class HranaSession implements AutoCloseable {
     private boolean commitFailed;
 
     private boolean failedToBegin;
+    private boolean readOnlyTransaction;
     private boolean closed;
 
-    HranaSession(Session session, SessionHost host) {
+    /** @param resumed the state in which the stream left its previous session; null for a new stream */
+    HranaSession(Session session, SessionHost host, @Nullable StreamState resumed) {
         this.session = session;
-        this.host = host;
+        this.stored = new StoredSql(host);
+        this.lastWrite = resumed == null ? new LastWriteTracker() : LastWriteTracker.afterUnknownWrites();
+        if (resumed != null) {
+            if (resumed.foreignKeys() != null) {
+                setForeignKeys(resumed.foreignKeys());
+            }
+            settings = settings.readOnly(resumed.queryOnly());
+            abortCause = resumed.kind() == Kind.TRANSACTION ? HranaStreams.expired() : null;
+            commitFailed = true; // the previous session's last statement may have been a commit that failed
+        }
+    }
+
+    /** Returns the state for the stream's next baton. */
+    StreamState state() {
+        Kind kind = session.hasConnectionState() || !stored.isEmpty()
+                ? Kind.PINNED
+                : isAutocommit() ? Kind.PORTABLE : Kind.TRANSACTION;
+        return new StreamState(kind, foreignKeys, settings.readOnly());
     }
 
     boolean isAutocommit() {
         return abortCause == null && !session.inTransaction();
     }
 
-    /** Returns whether the client has closed the stream, or the session is permanently unusable. */
+    /** Returns whether the stream was closed, as opposed to having lost its session. */
     boolean isClosed() {
-        return closed || session.gaveUp();
+        return closed;
+    }
+
+    boolean isUsable() {
+        return !closed && !session.gaveUp();
     }
 
     void requireOpen() throws HranaException {
@@ -61,31 +85,19 @@ final class HranaSession implements AutoCloseable {
     }
 
     void store(int id, String sql) throws HranaException {
-        if (stored.containsKey(id)) {
-            close(); // later requests would run the wrong SQL
-            throw new HranaException(
-                    "INVALID_REQUEST", "sql_id " + id + " is in use; send close_sql before reusing an id");
+        if (stored.find(id) != null) {
+            close();
+            throw StoredSql.inUse(id);
         }
-        if (stored.size() == STORED_MAX) {
-            throw new HranaException(
-                    "SQL_STORE_TOO_MANY", "a stream can store at most " + STORED_MAX + " SQL strings; close some");
-        }
-        if (host.isFull()) {
-            throw HranaException.outOfMemory();
-        }
-        host.addHeldBytes(2L * sql.length());
-        stored.put(id, sql);
+        stored.store(id, sql);
     }
 
     void forget(int id) {
-        String sql = stored.remove(id);
-        if (sql != null) {
-            host.addHeldBytes(-2L * sql.length());
-        }
+        stored.forget(id);
     }
 
     List<SqlText> statements(SqlSource source) throws HranaException {
-        String sql = source.text() != null ? source.text() : stored.get(source.id());
+        String sql = source.text() != null ? source.text() : stored.find(source.id());
         if (sql == null) {
             throw new HranaException(
                     "SQL_NOT_FOUND", "this stream has no sql_id " + source.id() + "; send store_sql first");
@@ -126,21 +138,70 @@ final class HranaSession implements AutoCloseable {
             return execute(pragma);
         }
         boolean begins = text.verb().equals("BEGIN") || text.verb().equals("SAVEPOINT");
-        // BEGIN READONLY is an extension of libSQL.
-        boolean readOnly = text.verb().equals("BEGIN")
-                && SqlTokens.first(text.sql(), 3).stream().anyMatch("READONLY"::equalsIgnoreCase);
         Request request = new Request(
                 text.sql(),
                 List.<@Nullable Object[]>of(arguments),
                 PAGE_ROWS,
                 0,
-                readOnly ? settings.readOnly(true) : settings);
+                beginsReadOnly(text) ? settings.readOnly(true) : settings);
         failedToBegin = begins && !session.inTransaction();
-        List<Result> results = call(begins || !ends && session.inTransaction(), () -> session.execute(request))
+        readOnlyTransaction = failedToBegin ? request.transaction().readOnly() : readOnlyTransaction;
+        List<Result> results = call(begins || !ends && session.inTransaction(), () -> execute(request))
                 .all();
         failedToBegin = false;
         commitFailed = false;
         return results.isEmpty() ? NOTHING : results.get(0);
+    }
+
+    /** Returns whether this is a {@code BEGIN READONLY}, an extension of libSQL. */
+    private static boolean beginsReadOnly(SqlText text) {
+        return text.verb().equals("BEGIN")
+                && SqlTokens.first(text.sql(), 3).stream().anyMatch("READONLY"::equalsIgnoreCase);
+    }
+
+    boolean inWriteTransaction() {
+        return abortCause == null && session.inTransaction() && !readOnlyTransaction;
+    }
+
+    boolean wouldBeginWriteTransaction(SqlText text) {
+        return isAutocommit() && text.verb().equals("BEGIN") && !settings.readOnly() && !beginsReadOnly(text);
+    }
+
+    /**
+     * Runs several statements in one call. They must begin a transaction or be inside one, and must not end it.
+     *
+     * @return one result for each statement; empty if they failed and were rolled back, so that they may run again
+     * @throws HranaException if they failed, and the transaction is aborted
+     */
+    List<Result> tryExecute(String sql, @Nullable Object[] arguments) throws HranaException {
+        boolean begins = !session.inTransaction();
+        commitFailed = false;
+        readOnlyTransaction = false;
+        try {
+            return execute(new Request(sql, List.<@Nullable Object[]>of(arguments), PAGE_ROWS, 0, settings))
+                    .all();
+        } catch (SessionException e) {
+            boolean repeatable =
+                    !e.is(Condition.CANCELLED) && !e.is(Condition.CONFLICT) && !e.is(Condition.UNREACHABLE);
+            if (repeatable && begins) {
+                rollback();
+                return List.of();
+            }
+            if (repeatable && session.inTransaction()) {
+                return List.of(); // the session has rolled back to the start of the call
+            }
+            HranaException failure = HranaException.of(e);
+            failedToBegin = begins;
+            abort(failure);
+            throw failure;
+        }
+    }
+
+    private Results execute(Request request) throws SessionException {
+        lastWrite.checkAvailable(request);
+        Results results = session.execute(request);
+        lastWrite.recordSucceeded(request, results);
+        return results;
     }
 
     /** Notes that the client has received all results so far. A client that knows that its {@code BEGIN} failed sends no rollback. */
@@ -155,7 +216,7 @@ final class HranaSession implements AutoCloseable {
         Boolean wanted = pragma.wanted();
         if (pragma.setting() == DriverPragma.Setting.FOREIGN_KEYS) {
             if (wanted != null && !session.inTransaction()) {
-                settings = settings.foreignKeys(wanted).guardDrops(!wanted);
+                setForeignKeys(wanted);
             }
             return call(session.inTransaction(), () -> pragma.foreignKeysResult(session, settings));
         }
@@ -168,6 +229,11 @@ final class HranaSession implements AutoCloseable {
             settings = settings.readOnly(wanted);
         }
         return pragma.result(settings.readOnly());
+    }
+
+    private void setForeignKeys(boolean on) {
+        foreignKeys = on;
+        settings = settings.foreignKeys(on).guardDrops(!on);
     }
 
     Description describe(SqlText text) throws HranaException {
@@ -197,13 +263,22 @@ final class HranaSession implements AutoCloseable {
                     Condition.OUTCOME_UNKNOWN,
                     "the statement has run, but its result was lost: " + reason.getMessage());
         }
+        abort(reason);
+        return reason;
+    }
+
+    /** Rolls back the transaction. Statements then fail until the client ends it. */
+    void abort(HranaException reason) {
         abortCause = reason;
+        rollback();
+    }
+
+    private void rollback() {
         try {
             session.rollback();
         } catch (SessionException e) {
             // A rollback that reports a conflict has ended the transaction too.
         }
-        return reason;
     }
 
     private interface Call<T> {
@@ -232,7 +307,7 @@ final class HranaSession implements AutoCloseable {
     public void close() {
         if (!closed) {
             closed = true;
-            List.copyOf(stored.keySet()).forEach(this::forget);
+            stored.close();
             session.close();
         }
     }

@@ -3,18 +3,21 @@ package io.quorlite.server.internal.hrana;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
-import io.quorlite.server.internal.hrana.HranaRequest.Batch;
-import io.quorlite.server.internal.hrana.HranaRequest.Step;
-import io.quorlite.server.internal.http.HttpExchange;
 import io.quorlite.server.internal.sql.AuthorizedSession;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A Hrana stream: a session that a sequence of HTTP requests shares. Thread-safe; requests run one at a time. */
+/** A Hrana stream on this node: a session that a sequence of requests shares. Thread-safe; requests run one at a time. */
 final class HranaStream {
+    /** The part of a request that uses the session. */
+    interface Work {
+        /** Returns whether the stream may continue. An exception also closes the stream. */
+        boolean run(HranaSession session) throws IOException;
+    }
+
+    private final String id;
+    private final @Nullable StreamState resumed;
     private final SessionHost host;
     private final String database;
     private final Object cancelLock = new Object();
@@ -22,12 +25,20 @@ final class HranaStream {
     private volatile @Nullable HranaSession session;
     private volatile boolean inTransaction;
     private volatile boolean closed;
-    private volatile @Nullable HttpExchange running; // cleared under cancelLock
+    private volatile @Nullable BooleanSupplier
+            running; // whether the running request's client is connected; cleared under cancelLock
 
-    HranaStream(SessionHost host, String database, HranaCaller caller) {
+    /** @param resumed the state in which the stream left its previous session; null for a new stream */
+    HranaStream(String id, SessionHost host, String database, HranaCaller caller, @Nullable StreamState resumed) {
+        this.id = id;
+        this.resumed = resumed;
         this.host = host;
         this.database = database;
         this.caller = caller;
+    }
+
+    String id() {
+        return id;
     }
 
     boolean belongsTo(String name, HranaCaller other) {
@@ -43,37 +54,21 @@ final class HranaStream {
     }
 
     /**
-     * Runs a request, and sends all of the response but its last part, which it returns. Blocks.
+     * Runs a request. Blocks.
      *
-     * @param batons issues the stream's next baton
+     * @param connected whether the request's client is still connected
      * @throws HranaException if nothing was run
      * @throws IOException if the client has disconnected or does not read
      */
-    synchronized ByteBuffer run(
-            HranaRequest request, HranaCaller current, HttpExchange exchange, Supplier<String> batons)
+    synchronized void run(HranaCaller current, BooleanSupplier connected, Work work)
             throws HranaException, IOException {
         caller = current;
-        running = exchange;
+        running = connected;
         boolean usable = false;
-        try (JsonBuffer out = new JsonBuffer(host)) {
+        try {
             HranaSession open = session();
-            open.responded();
-            HranaCall call = new HranaCall(open, exchange, host, out);
-            if (request.cursor()) {
-                List<Step> steps = ((Batch) request.operations().get(0)).steps();
-                try {
-                    call.cursor(steps, batons.get());
-                } catch (IOException e) {
-                    // A client may drop the unread rows of a query and continue, unless further steps were left out.
-                    usable = exchange.hasBegun() && steps.size() == 1;
-                    throw e;
-                }
-            } else {
-                call.pipeline(request.operations(), batons);
-            }
-            usable = !open.isClosed() && (exchange.isOpen() || exchange.hasBegun());
+            usable = work.run(open) && open.isUsable();
             inTransaction = !open.isAutocommit();
-            return out.rest();
         } finally {
             synchronized (cancelLock) {
                 running = null;
@@ -93,7 +88,7 @@ final class HranaStream {
             try {
                 SessionHost.Databases visible = AuthorizedSession.restrict(
                         host.databases(), name -> caller.permissions().on(name));
-                open = new HranaSession(visible.find(database, false).open(), host);
+                open = new HranaSession(visible.find(database, false).open(), host, resumed);
             } catch (IllegalArgumentException invalidName) {
                 throw HranaException.of(Condition.NO_DATABASE, String.valueOf(invalidName.getMessage()));
             } catch (SessionException e) {
@@ -110,8 +105,8 @@ final class HranaStream {
 
     /** Returns whether a request is running whose client has disconnected. Does not block. */
     boolean isAbandoned() {
-        HttpExchange exchange = running;
-        return exchange != null && !exchange.isOpen();
+        BooleanSupplier connected = running;
+        return connected != null && !connected.getAsBoolean();
     }
 
     /** Cancels the running statement if its client has disconnected, or in any case if {@code always} is set. */

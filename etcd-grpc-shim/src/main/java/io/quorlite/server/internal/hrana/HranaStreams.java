@@ -3,11 +3,13 @@ package io.quorlite.server.internal.hrana;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
+import io.quorlite.server.internal.hrana.HranaRequest.Operation;
+import io.quorlite.server.internal.hrana.StreamState.Kind;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -15,25 +17,37 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A member's open streams and their batons. A baton is a random number that is valid for one request. Thread-safe; no method blocks. */
+/**
+ * A member's open streams and their batons. Only the latest baton of a stream reaches its session, and only once. Any other
+ * baton <em>resumes</em> the stream in a new session, provided that the client misses no state there. Thread-safe; no method blocks.
+ */
 final class HranaStreams {
     /** The idle timeout of a stream with an open transaction. It is short, because HTTP does not show that a client has crashed. */
     private static final Duration TRANSACTION_IDLE = Duration.ofMinutes(1);
 
-    private static final int BATON_BYTES = 18;
+    private static final int RANDOM_BYTES = 12;
 
     private static final class Usage {
-        @Nullable String baton;
+        final HranaStream stream;
 
-        int requests = 1; // two if a client uses a cursor's baton before the cursor has ended
+        @Nullable Baton baton; // the latest baton, unless it was used
+
+        long sequence;
+        Kind kind = Kind.PORTABLE; // of the latest baton
+        List<Operation> running = List.of();
+        int requests; // two if a client uses a cursor's baton before the cursor has ended
         long idleSinceNanos;
+
+        Usage(HranaStream stream, long sequence) {
+            this.stream = stream;
+            this.sequence = sequence;
+        }
     }
 
     private final SessionHost host;
     private final LongSupplier nanoClock;
     private final SecureRandom random = new SecureRandom();
-    private final Map<HranaStream, Usage> streams = new HashMap<>();
-    private final Map<String, HranaStream> byBaton = new LinkedHashMap<>(); // least recently used first
+    private final Map<String, Usage> streams = new LinkedHashMap<>(16, 0.75f, true); // least recently used first
 
     HranaStreams(SessionHost host, LongSupplier nanoClock) {
         this.host = host;
@@ -43,34 +57,70 @@ final class HranaStreams {
     static HranaException expired() {
         return new HranaException(
                 "STREAM_EXPIRED",
-                "the stream has expired, or the baton was already used or belongs to another node or client; open a new stream, and repeat any uncommitted transaction");
+                "the stream's transaction or other state has expired or is on another node, or the baton was already used; roll back or reconnect, and repeat any uncommitted transaction");
     }
 
-    /** Returns the stream of a baton, or a new stream for null. The caller must {@link #release} the stream. */
-    synchronized HranaStream acquire(@Nullable String baton, String database, HranaCaller caller)
+    /**
+     * Returns the stream of a baton, or a new stream for null. The caller must {@link #release} the stream.
+     *
+     * @param operations the operations that the caller is going to run
+     */
+    synchronized HranaStream acquire(
+            @Nullable Baton baton, List<Operation> operations, String database, HranaCaller caller)
             throws HranaException {
-        if (baton == null) {
-            reserve();
-            HranaStream stream = new HranaStream(host, database, caller);
-            streams.put(stream, new Usage());
-            return stream;
+        Usage usage = baton == null
+                ? open(new HranaStream(randomText(), host, database, caller, null), 0)
+                : continued(baton, operations, database, caller);
+        usage.baton = null;
+        usage.running = operations;
+        usage.requests++;
+        return usage.stream;
+    }
+
+    private Usage continued(Baton baton, List<Operation> operations, String database, HranaCaller caller)
+            throws HranaException {
+        Usage known = streams.get(baton.stream());
+        boolean owned = known != null && known.stream.belongsTo(database, caller);
+        if (known != null && owned && baton.equals(known.baton) && !known.stream.isClosed()) {
+            return known;
         }
-        HranaStream stream = byBaton.get(baton);
-        if (stream == null || !stream.belongsTo(database, caller)) {
+        if (!mayResume(baton, operations, known)) {
             throw expired();
         }
-        byBaton.remove(baton);
-        usage(stream).requests++;
-        return stream;
+        if (known != null && owned && known.requests == 0) {
+            remove(known);
+        }
+        String id = streams.containsKey(baton.stream()) ? randomText() : baton.stream();
+        return open(
+                new HranaStream(id, host, database, caller, baton.state()),
+                Math.max(baton.sequence(), known == null ? 0 : known.sequence));
+    }
+
+    /** @param known this node's session of the stream, which the baton does not reach; null if there is none */
+    private static boolean mayResume(Baton baton, List<Operation> operations, @Nullable Usage known) {
+        return switch (baton.state().kind()) {
+            case PINNED -> false;
+            case TRANSACTION -> StreamEffects.startWithRollback(operations);
+            case PORTABLE -> {
+                // A portable baton is from outside a transaction. It is stale if the stream has gained state since.
+                boolean stale = known != null
+                        && baton.sequence() <= known.sequence
+                        && (known.kind != Kind.PORTABLE || !StreamEffects.keepState(known.running));
+                yield stale
+                        ? StreamEffects.startWithRollback(operations)
+                        : !StreamEffects.finishTransaction(operations);
+            }
+        };
     }
 
     /** Reserves a session. Streams get half of the sessions, so that clients that never close theirs cannot lock out JDBC. */
-    private void reserve() throws HranaException {
+    private Usage open(HranaStream stream, long sequence) throws HranaException {
         int max = host.limits().sessionsMax() / 2;
         if (streams.size() >= max) {
-            remove(byBaton.values().stream()
-                    .filter(stream -> usage(stream).requests == 0 && !stream.inTransaction())
-                    .findFirst()
+            remove(streams.values().stream()
+                    .filter(usage -> usage.requests == 0 && !usage.stream.inTransaction())
+                    .reduce((oldest, other) ->
+                            oldest.kind != Kind.PORTABLE && other.kind == Kind.PORTABLE ? other : oldest)
                     .orElseThrow(() -> HranaException.of(
                             Condition.UNREACHABLE,
                             "this node has reached its limit of " + max
@@ -81,60 +131,82 @@ final class HranaStreams {
         } catch (SessionException e) {
             throw HranaException.of(e);
         }
+        Usage usage = new Usage(stream, sequence);
+        streams.put(stream.id(), usage);
+        return usage;
     }
 
-    String issueBaton(HranaStream stream) {
-        byte[] bytes = new byte[BATON_BYTES];
+    private String randomText() {
+        byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
-        String baton = Base64.getUrlEncoder().encodeToString(bytes);
+        return Base64.getUrlEncoder().encodeToString(bytes);
+    }
+
+    /** Returns the next baton of an acquired stream. */
+    Baton issueBaton(HranaStream stream, StreamState state) {
+        String nonce = randomText();
         synchronized (this) {
-            usage(stream).baton = baton;
-            byBaton.put(baton, stream);
+            Usage usage = usage(stream);
+            Baton baton = new Baton(stream.id(), ++usage.sequence, nonce, state);
+            usage.baton = baton;
+            usage.kind = state.kind();
+            return baton;
         }
-        return baton;
     }
 
     synchronized void release(HranaStream stream) {
         Usage usage = usage(stream);
         usage.idleSinceNanos = nanoClock.getAsLong();
-        if (--usage.requests == 0 && (stream.isClosed() || !byBaton.containsKey(usage.baton))) {
-            remove(stream);
+        if (--usage.requests == 0) {
+            usage.running = List.of();
+            if (stream.isClosed() || usage.baton == null) {
+                remove(usage);
+            }
+        }
+    }
+
+    /** Closes the idle stream whose latest baton this is, if there is one. */
+    synchronized void discard(Baton baton) {
+        Usage usage = streams.get(baton.stream());
+        if (usage != null && usage.requests == 0 && baton.equals(usage.baton)) {
+            remove(usage);
         }
     }
 
     /** Closes idle streams, and cancels the statements of disconnected clients. Must be called periodically. */
     synchronized void runHousekeeping() {
         long now = nanoClock.getAsLong();
-        Map.copyOf(streams).forEach((stream, usage) -> {
+        for (Usage usage : List.copyOf(streams.values())) {
+            HranaStream stream = usage.stream;
             Duration timeout =
                     stream.inTransaction() ? TRANSACTION_IDLE : host.limits().idle();
             if (usage.requests == 0 && now - usage.idleSinceNanos >= timeout.toNanos()) {
-                remove(stream);
+                remove(usage);
             } else if (stream.isAbandoned()) {
                 inBackground(() -> stream.cancel(false));
             }
-        });
+        }
     }
 
     /** Closes all streams, because the server is stopping. */
     synchronized void stop() {
-        streams.keySet()
-                .forEach(stream -> inBackground(() -> {
-                    stream.cancel(true);
-                    stream.close();
-                }));
+        for (Usage usage : streams.values()) {
+            inBackground(() -> {
+                usage.stream.cancel(true);
+                usage.stream.close();
+            });
+        }
     }
 
     private Usage usage(HranaStream stream) {
-        return Objects.requireNonNull(streams.get(stream));
+        return Objects.requireNonNull(streams.get(stream.id()));
     }
 
-    private void remove(HranaStream stream) {
-        byBaton.remove(usage(stream).baton);
-        streams.remove(stream);
+    private void remove(Usage usage) {
+        streams.remove(usage.stream.id());
         host.releaseSession();
-        if (!stream.isClosed()) {
-            inBackground(stream::close);
+        if (!usage.stream.isClosed()) {
+            inBackground(usage.stream::close);
         }
     }
 

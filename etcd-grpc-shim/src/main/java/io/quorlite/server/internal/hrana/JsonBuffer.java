@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The unsent JSON of a response. All chunks but the first count against the memory limit of SQL clients. Not thread-safe. */
@@ -162,6 +163,16 @@ final class JsonBuffer implements AutoCloseable {
             host.addHeldBytes(-CHUNK_BYTES);
         }
         length = size - full.size() * CHUNK_BYTES;
+    }
+
+    boolean hasFullChunks() {
+        return !full.isEmpty();
+    }
+
+    /** Returns all bytes, without copying them. */
+    List<ByteBuffer> parts() {
+        return Stream.concat(full.stream().map(ByteBuffer::wrap), Stream.of(rest()))
+                .toList();
     }
 
     /** Sends and removes the full chunks. Blocks while the client does not read. */

@@ -1,6 +1,7 @@
 package io.quorlite.server.internal.hrana;
 
 import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import io.quorlite.server.internal.hrana.HranaRequest.Execute;
 import java.util.ArrayList;
@@ -62,14 +63,15 @@ final class SqlParameters {
         return name.equals(UNUSED) || name.equals(NAMELESS);
     }
 
-    /** Returns the arguments by position. A named argument may omit its prefix, and overrides a positional one. */
-    static @Nullable Object[] bind(String sql, Execute statement) throws HranaException {
+    /** Returns the arguments by position. A named argument may omit its prefix, and overrides a positional one. In an {@code EXPLAIN}, missing arguments are null. */
+    static @Nullable Object[] bind(SqlText text, Execute statement) throws HranaException {
         @Nullable Object[] positional = statement.arguments().toArray();
         Map<String, @Nullable Object> named = statement.namedArguments();
-        if (named.isEmpty()) {
+        boolean explains = text.verb().equals("EXPLAIN");
+        if (named.isEmpty() && !explains) {
             return positional; // the session checks the count
         }
-        List<String> names = names(sql);
+        List<String> names = names(text.sql());
         @Nullable Object[] values = Arrays.copyOf(positional, Math.max(positional.length, names.size()));
         Set<String> unexpected = new TreeSet<>(named.keySet());
         for (int i = 0; i < names.size(); i++) {
@@ -78,7 +80,7 @@ final class SqlParameters {
             if (!isUnnamed(name) && named.containsKey(key)) {
                 values[i] = named.get(key);
                 unexpected.remove(key);
-            } else if (i >= positional.length && !name.equals(UNUSED)) {
+            } else if (i >= positional.length && !name.equals(UNUSED) && !explains) {
                 throw invalid("parameter " + (i + 1) + " (" + name + ") has no argument");
             }
         }

@@ -4,11 +4,14 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.quorlite.server.internal.flow.CallOrigin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -16,6 +19,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A request to an {@link HttpService}, and its JSON response. One thread at a time may respond; any thread may call {@link #isOpen}. */
 public final class HttpExchange {
@@ -23,8 +28,9 @@ public final class HttpExchange {
     private static final String BEARER = "Bearer";
 
     private final ChannelHandlerContext ctx;
+    private final HttpServerContext shared;
+    private final HttpRequest head;
     private final HttpResponseWriter writer;
-    private final String method;
     private final String path;
     private final String authorization;
     private final CallOrigin origin;
@@ -35,14 +41,17 @@ public final class HttpExchange {
     /** @param onEnd runs on the event loop after the response has been sent or aborted */
     HttpExchange(
             ChannelHandlerContext ctx,
+            HttpServerContext shared,
             FullHttpRequest request,
             String path,
             CallOrigin origin,
             HttpResponseWriter writer,
             Runnable onEnd) {
         this.ctx = ctx;
+        this.shared = shared;
+        this.head =
+                new DefaultHttpRequest(request.protocolVersion(), request.method(), request.uri(), request.headers());
         this.writer = writer;
-        this.method = request.method().name();
         this.path = path;
         this.authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
         this.origin = origin;
@@ -51,7 +60,7 @@ public final class HttpExchange {
     }
 
     public String method() {
-        return method;
+        return head.method().name();
     }
 
     public String path() {
@@ -74,6 +83,34 @@ public final class HttpExchange {
 
     public Executor eventLoop() {
         return ctx.executor();
+    }
+
+    public boolean requestsWebSocket() {
+        return WebSocketHandshake.isRequested(head);
+    }
+
+    /**
+     * Switches the connection to a WebSocket, which ends the exchange. Must be called within {@link HttpService#serve}.
+     *
+     * @param subprotocols the subprotocols of the service, the preferred one first. A client may offer none at all.
+     * @return null, or why the upgrade request is invalid; the service must then abort the exchange
+     */
+    public @Nullable String upgrade(
+            List<String> subprotocols, Function<WebSocketSession, WebSocketSession.Receiver> receivers) {
+        String problem = WebSocketHandshake.problem(head);
+        if (problem != null) {
+            return problem;
+        }
+        String protocol = WebSocketHandshake.negotiate(head.headers(), subprotocols);
+        if (protocol == null && head.headers().contains(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL)) {
+            return "cannot open a WebSocket: the client must offer one of the subprotocols "
+                    + String.join(", ", subprotocols);
+        }
+        shared.responseMemory().count(-body.length);
+        var unused = ctx.writeAndFlush(WebSocketHandshake.response(head.headers(), protocol));
+        WebSocketSession socket = new WebSocketSession(ctx, shared);
+        socket.install(receivers.apply(socket));
+        return null;
     }
 
     /** Returns whether the client is still connected. */

@@ -137,7 +137,7 @@ final class HttpHandler extends ChannelDuplexHandler {
             callOrigin = CallOrigin.of(ctx.channel(), ctx.pipeline().get(SslHandler.class));
         }
         int bytes = request.content().readableBytes();
-        HttpExchange exchange = new HttpExchange(ctx, request, path, callOrigin, writer, () -> {
+        HttpExchange exchange = new HttpExchange(ctx, shared, request, path, callOrigin, writer, () -> {
             shared.responseMemory().count(-bytes);
             onResponseSent(ctx, writer);
         });
@@ -228,15 +228,17 @@ final class HttpHandler extends ChannelDuplexHandler {
             send(ctx, writer, method.encoding().errorReply(Status.INVALID_ARGUMENT.withDescription(problem)));
             return;
         }
-        var unused = ctx.writeAndFlush(WebSocketHandshake.response(request.headers()));
+        var unused = ctx.writeAndFlush(
+                WebSocketHandshake.response(request.headers(), WebSocketHandshake.bearerProtocol(request.headers())));
         Metadata metadata = HttpMetadata.of(WebSocketHandshake.callHeaders(request.headers()));
-        WebSocketWriter output = new WebSocketWriter(ctx);
-        HttpCall begun = newCall(ctx, method, metadata, List.of(), output);
-        WebSocketSession session = new WebSocketSession(
-                ctx, output, begun, message -> messages(method.encoding(), message), shared.responseMemory());
-        session.install(
-                shared.bodyBytesMax(),
-                () -> start(ctx, begun, method, metadata, request.headers(), session::callEnded));
+        WebSocketSession socket = new WebSocketSession(ctx, shared);
+        HttpCall begun = newCall(ctx, method, metadata, List.of(), socket.writer());
+        socket.install(new WebSocketCall(
+                socket,
+                begun,
+                onEnd -> start(ctx, begun, method, metadata, request.headers(), onEnd),
+                message -> messages(method.encoding(), message),
+                shared.responseMemory()));
     }
 
     private HttpCall newCall(

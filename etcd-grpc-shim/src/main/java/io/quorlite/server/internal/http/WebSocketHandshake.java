@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The opening handshake of a WebSocket (RFC 6455), with the ways in which etcd lets a browser pass its token. */
@@ -45,16 +46,33 @@ final class WebSocketHandshake {
                         + " Sec-WebSocket-Version: " + VERSION;
     }
 
-    /** Returns the 101 response to a valid upgrade request. */
-    static FullHttpResponse response(HttpHeaders request) {
+    /** Returns the first of the server's subprotocols that the client offers, or null if it offers none of them. */
+    static @Nullable String negotiate(HttpHeaders request, List<String> supported) {
+        return supported.stream()
+                .filter(protocol -> request.containsValue(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, protocol, false))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the subprotocol {@code Bearer} if the client passes its token as a subprotocol, and otherwise null. */
+    static @Nullable String bearerProtocol(HttpHeaders request) {
+        return request.get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "").startsWith(BEARER) ? BEARER : null;
+    }
+
+    /**
+     * Returns the 101 response to a valid upgrade request.
+     *
+     * @param protocol the selected subprotocol, or null for none
+     */
+    static FullHttpResponse response(HttpHeaders request, @Nullable String protocol) {
         FullHttpResponse response =
                 new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.SWITCHING_PROTOCOLS);
         response.headers()
                 .set("Upgrade", "websocket")
                 .set("Connection", "Upgrade")
                 .set("Sec-WebSocket-Accept", acceptance(request.get(HttpHeaderNames.SEC_WEBSOCKET_KEY)));
-        if (request.get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "").startsWith(BEARER)) {
-            response.headers().set("Sec-WebSocket-Protocol", BEARER);
+        if (protocol != null) {
+            response.headers().set("Sec-WebSocket-Protocol", protocol);
         }
         return response;
     }

@@ -1,8 +1,7 @@
 package io.quorlite.server.internal.http;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
@@ -11,146 +10,226 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.CloseWebSocke
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
-import io.grpc.netty.shaded.io.netty.util.ByteProcessor;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
-import io.quorlite.datastore.DatastoreException;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the incoming side of a WebSocket to its one {@link HttpCall}. Each message holds requests in the method's
- * encoding. The session pauses reading while the service has not taken the earlier requests, and the connection closes
- * with the call. Confined to the connection's event loop.
+ * A connection that was upgraded to a WebSocket. The session handles control frames and the closing handshake, and passes
+ * messages to a {@link Receiver}. Confined to the connection's event loop, except for {@link #isOpen} and {@link #send}.
  */
-final class WebSocketSession extends ChannelInboundHandlerAdapter {
+public final class WebSocketSession {
     /** How long the client has to complete the closing handshake before it is disconnected. */
     private static final long CLOSE_SECONDS_MAX = 5;
 
-    private static final ByteProcessor SKIP_WHITESPACE = octet -> octet >= 0 && octet <= ' ';
+    /** The bytes that a close frame has for its reason. */
+    private static final int REASON_BYTES_MAX = 123;
 
-    private final ChannelHandlerContext http;
-    private final WebSocketWriter writer;
-    private final HttpCall call;
-    private final Function<ByteBuf, List<byte[]>> parser;
-    private final ResponseMemoryLimiter memory;
+    /** The protocol on top of a WebSocket. Called on the connection's event loop. */
+    public interface Receiver {
+        /** Starts the protocol, before the first message. */
+        void start();
 
-    /** The size of the requests that the service has not taken yet, which counts against the memory limit. */
-    private long undeliveredBytes;
+        void receive(byte[] message);
 
-    private @Nullable Future<?> closeTimeout;
+        /** Closes the WebSocket, because an incoming message has exceeded the server's memory limit. */
+        void outOfMemory();
 
-    /**
-     * Creates the session for a call that has not started.
-     *
-     * @param http the context of the connection's {@link HttpHandler}
-     * @param parser converts a message to encoded requests; throws {@code StatusRuntimeException} if the message is
-     *     invalid, and {@code DatastoreException} if memory is exhausted
-     */
-    WebSocketSession(
-            ChannelHandlerContext http,
-            WebSocketWriter writer,
-            HttpCall call,
-            Function<ByteBuf, List<byte[]>> parser,
-            ResponseMemoryLimiter memory) {
-        this.http = http;
-        this.writer = writer;
-        this.call = call;
-        this.parser = parser;
-        this.memory = memory;
+        /** Ends the protocol, because the client has closed or broken the connection. May be called more than once. */
+        void disconnected();
     }
 
-    /**
-     * Replaces the connection's HTTP codec with the WebSocket codec, and starts the call. The 101 response must already
-     * be written.
-     */
-    void install(int messageBytesMax, Runnable startCall) {
-        call.expectRequests(this::resumeReading);
+    /** The reasons for which a protocol closes its WebSocket. */
+    public enum CloseCode {
+        GOING_AWAY(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE),
+        PROTOCOL_ERROR(WebSocketCloseStatus.PROTOCOL_ERROR),
+        POLICY_VIOLATION(WebSocketCloseStatus.POLICY_VIOLATION),
+        TRY_AGAIN_LATER(WebSocketCloseStatus.TRY_AGAIN_LATER);
+
+        private final int code;
+
+        CloseCode(WebSocketCloseStatus status) {
+            this.code = status.code();
+        }
+    }
+
+    private final ChannelHandlerContext http;
+    private final HttpServerContext shared;
+    private final WebSocketWriter writer;
+    private volatile boolean closing;
+    private @Nullable Future<?> closeTimeout;
+    private @Nullable Future<?> unreadTimeout;
+    private int unsentParts;
+
+    /** @param http the context of the connection's {@link HttpHandler} */
+    WebSocketSession(ChannelHandlerContext http, HttpServerContext shared) {
+        this.http = http;
+        this.shared = shared;
+        this.writer = new WebSocketWriter(http);
+    }
+
+    WebSocketWriter writer() {
+        return writer;
+    }
+
+    /** Replaces the connection's HTTP codec with the WebSocket codec. The 101 response must already be written. */
+    void install(Receiver receiver) {
         http.pipeline()
                 .addBefore(http.name(), null, new WebSocket13FrameEncoder(false))
-                .addBefore(http.name(), null, new WebSocketReader(memory, messageBytesMax))
-                .addBefore(http.name(), null, this);
+                .addBefore(http.name(), null, new WebSocketReader(shared.responseMemory(), shared.bodyBytesMax()))
+                .addBefore(http.name(), null, new Frames(receiver));
         http.pipeline().remove(HttpBodyAggregator.class);
-        startCall.run(); // writes nothing before the event loop's next task
+        setReading(true);
+        receiver.start(); // writes nothing before the event loop's next task
         http.pipeline().remove(HttpServerCodec.class); // may pass on input that arrived with the upgrade request
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object frame) {
+    public ScheduledExecutorService eventLoop() {
+        return http.executor();
+    }
+
+    /** Returns whether the client is connected, and neither side has begun to close the WebSocket. */
+    public boolean isOpen() {
+        return !closing && http.channel().isActive();
+    }
+
+    /** Pauses or resumes reading. Messages that were already read from the socket still arrive. */
+    public void setReading(boolean reading) {
+        http.channel().config().setAutoRead(reading || closing);
+    }
+
+    /**
+     * Sends one text message, without blocking. A client that stops reading is disconnected.
+     *
+     * @return completes, normally on the event loop, after the socket has taken the message or the connection has closed
+     */
+    public CompletableFuture<Void> send(List<ByteBuffer> parts) {
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        if (http.executor().inEventLoop()) {
+            write(parts, sent);
+            return sent;
+        }
         try {
-            if (frame instanceof BinaryWebSocketFrame message) {
-                receive(message.content());
-            } else if (frame instanceof PingWebSocketFrame ping) {
-                writer.pong(ping.content());
-            } else if (frame instanceof CloseWebSocketFrame) {
-                call.cancel();
-                var unused = writer.end().addListener(sent -> ctx.close());
-            }
-        } finally {
-            ReferenceCountUtil.release(frame);
+            http.executor().execute(() -> write(parts, sent));
+        } catch (RejectedExecutionException stopped) {
+            sent.complete(null);
+        }
+        return sent;
+    }
+
+    private void write(List<ByteBuffer> parts, CompletableFuture<Void> sent) {
+        if (!isOpen()) {
+            sent.complete(null);
+            return;
+        }
+        unsentParts += parts.size();
+        for (int i = 0; i < parts.size(); i++) {
+            boolean last = i == parts.size() - 1;
+            var unused = writer.part(Unpooled.wrappedBuffer(parts.get(i)), last).addListener(done -> {
+                unsentParts--;
+                cancel(unreadTimeout);
+                unreadTimeout = null;
+                watchUnsentParts();
+                if (last) {
+                    sent.complete(null);
+                }
+            });
+        }
+        writer.flush();
+        watchUnsentParts();
+    }
+
+    private void watchUnsentParts() {
+        if (unsentParts > 0 && unreadTimeout == null) {
+            unreadTimeout = closeAfter(HttpHandler.UNREAD_SECONDS_MAX);
         }
     }
 
-    private void receive(ByteBuf message) {
-        if (!call.acceptsRequests() || message.forEachByte(SKIP_WHITESPACE) < 0) {
-            return;
-        }
-        List<byte[]> requests;
-        try {
-            requests = parser.apply(message);
-        } catch (StatusRuntimeException invalid) {
-            call.abandon(invalid.getStatus());
-            return;
-        } catch (DatastoreException full) {
-            call.abandon(Status.UNAVAILABLE.withDescription(full.getMessage()));
-            return;
-        }
-        long bytes = requests.stream().mapToLong(request -> request.length).sum();
-        undeliveredBytes += bytes;
-        memory.count(bytes);
-        http.channel().config().setAutoRead(false);
-        call.receive(requests);
-    }
-
-    private void resumeReading() {
-        memory.count(-undeliveredBytes);
-        undeliveredBytes = 0;
-        http.channel().config().setAutoRead(true);
+    /** Begins the closing handshake, after the messages that were sent so far. Idempotent. */
+    public void close(CloseCode code, String reason) {
+        String ascii = reason.replaceAll("\\P{ASCII}", "?");
+        var unused = writer.close(
+                WebSocketCloseStatus.valueOf(code.code),
+                ascii.substring(0, Math.min(ascii.length(), REASON_BYTES_MAX)));
+        awaitClose();
     }
 
     /**
      * Discards further input until the client responds to the close frame or a timeout expires. Closing immediately
      * could send a TCP reset, and the client would lose the last responses.
      */
-    void callEnded() {
-        resumeReading();
-        if (closeTimeout == null && http.channel().isActive()) {
-            closeTimeout = http.executor().schedule((Runnable) http::close, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    void awaitClose() {
+        closing = true;
+        setReading(true);
+        if (closeTimeout == null) {
+            closeTimeout = closeAfter(CLOSE_SECONDS_MAX);
         }
     }
 
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        call.cancel();
-        if (closeTimeout != null) {
-            closeTimeout.cancel(false);
-        }
-        ctx.fireChannelInactive();
+    private @Nullable Future<?> closeAfter(long seconds) {
+        return http.channel().isActive()
+                ? http.executor().schedule((Runnable) http::close, seconds, TimeUnit.SECONDS)
+                : null;
     }
 
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof CorruptedWebSocketFrameException invalid) {
-            call.cancel();
-            var unused =
-                    writer.close(invalid.closeStatus(), invalid.closeStatus().reasonText());
-        } else if (ResponseMemoryLimiter.isRejection(cause)) {
-            call.abandon(Status.UNAVAILABLE.withDescription(ResponseMemoryLimiter.REJECTION_MESSAGE));
-        } else {
-            ctx.fireExceptionCaught(cause);
+    private static void cancel(@Nullable Future<?> timeout) {
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+    }
+
+    private final class Frames extends ChannelInboundHandlerAdapter {
+        private final Receiver receiver;
+
+        Frames(Receiver receiver) {
+            this.receiver = receiver;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object frame) {
+            try {
+                if (frame instanceof BinaryWebSocketFrame message && !closing) {
+                    receiver.receive(ByteBufUtil.getBytes(message.content()));
+                } else if (frame instanceof PingWebSocketFrame ping) {
+                    writer.pong(ping.content());
+                } else if (frame instanceof CloseWebSocketFrame) {
+                    awaitClose();
+                    receiver.disconnected();
+                    var unused = writer.end().addListener(sent -> ctx.close());
+                }
+            } finally {
+                ReferenceCountUtil.release(frame);
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            receiver.disconnected();
+            cancel(closeTimeout);
+            cancel(unreadTimeout);
+            ctx.fireChannelInactive();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (cause instanceof CorruptedWebSocketFrameException invalid) {
+                awaitClose();
+                receiver.disconnected();
+                var unused = writer.close(
+                        invalid.closeStatus(), invalid.closeStatus().reasonText());
+            } else if (ResponseMemoryLimiter.isRejection(cause)) {
+                receiver.outOfMemory();
+            } else {
+                ctx.fireExceptionCaught(cause);
+            }
         }
     }
 }

@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +30,9 @@ abstract class HranaFixture {
     static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    static final String ORIGIN = "https://app.example.org";
+    static final String ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) ";
+
     Datastore store;
     EtcdServer server;
 
@@ -36,15 +40,35 @@ abstract class HranaFixture {
     void start(@TempDir Path folder) throws Exception {
         store = Datastore.open(DatastoreConfig.inDirectory(folder));
         store.databases().create("app").join();
-        server = EtcdServer.start(
-                store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
+        server = startServer();
         assertThat(new Client("").run("CREATE TABLE t(a UNIQUE)")).containsExactly("");
+    }
+
+    /** Starts a server on the store. It shares no streams with other servers, like another node. */
+    EtcdServer startServer() throws Exception {
+        return EtcdServer.start(
+                store,
+                EtcdServerConfig.builder()
+                        .listen("127.0.0.1", 0)
+                        .pageOrigins(Set.of(ORIGIN))
+                        .build());
+    }
+
+    void restartServer() throws Exception {
+        server.stop();
+        server = startServer();
     }
 
     @AfterEach
     void stop() {
         server.stop();
         store.close();
+    }
+
+    String metrics() throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/metrics"))
+                .build();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
     static String statement(String sql) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.Seeds;
@@ -73,7 +74,7 @@ class HranaParserTest {
         for (String body : List.of(
                 VALID.replace("{\"type\":\"is_autocommit\"}", deepCondition),
                 VALID.replace("{\"a\":1}", "[".repeat(300) + "]".repeat(300)))) {
-            assertThatThrownBy(() -> HranaParser.parse(body.getBytes(UTF_8), false))
+            assertThatThrownBy(() -> HranaParser.parse(body.getBytes(UTF_8), HranaRequest.Form.PIPELINE))
                     .hasMessageContaining("Nesting limit 255");
         }
     }
@@ -81,10 +82,10 @@ class HranaParserTest {
     private static String outcome(byte[] body) {
         try {
             for (HranaRequest.Operation operation :
-                    HranaParser.parse(body, false).operations()) {
+                    HranaParser.parse(body, HranaRequest.Form.PIPELINE).operations()) {
                 if (operation instanceof HranaRequest.Execute statement) {
-                    var unused =
-                            SqlParameters.bind(String.valueOf(statement.sql().text()), statement);
+                    var unused = SqlParameters.bind(
+                            new SqlText(String.valueOf(statement.sql().text()), "SELECT", false), statement);
                 }
             }
             return "accepted";

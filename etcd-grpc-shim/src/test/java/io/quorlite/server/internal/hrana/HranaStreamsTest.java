@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.jdbc.session.internal.remote.HostLimits;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
+import io.quorlite.server.internal.hrana.StreamState.Kind;
 import io.quorlite.server.internal.sql.SqlPermissions;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -29,37 +32,40 @@ class HranaStreamsTest {
         host.close();
     }
 
-    /** Simulates a request, and returns the next baton. */
-    private String use(@Nullable String baton) throws HranaException {
-        HranaStream stream = streams.acquire(baton, "app", CALLER);
-        String next = streams.issueBaton(stream);
+    /** Simulates a request that leaves the stream with this kind of state, and returns the next baton. */
+    private Baton use(@Nullable Baton baton, Kind kind) throws HranaException {
+        HranaStream stream = streams.acquire(baton, List.of(), "app", CALLER);
+        Baton next = streams.issueBaton(stream, new StreamState(kind, false, true));
         streams.release(stream);
-        return next;
+        return Objects.requireNonNull(Baton.parse(next.text()));
     }
 
     @Test
-    void idleStreamExpiresAndReleasesItsSession() throws HranaException {
-        String idle = use(null);
-        nanos.set(1);
-        String recent = use(null);
+    void idleStreamReleasesItsSessionAndResumesOnlyIfPortable() throws HranaException {
+        Baton pinned = use(null, Kind.PINNED);
+        Baton portable = use(null, Kind.PORTABLE);
+        nanos.set(IDLE.toNanos() - 1);
+        streams.runHousekeeping();
+        assertThat(host.sessions()).isEqualTo(2);
         nanos.set(IDLE.toNanos());
         streams.runHousekeeping();
 
-        assertThatThrownBy(() -> use(idle)).hasMessageContaining("expired");
-        assertThat(use(recent)).isNotEqualTo(recent);
-        assertThat(host.sessions()).isOne();
+        assertThat(host.sessions()).isZero();
+        assertThatThrownBy(() -> use(pinned, Kind.PINNED)).hasMessageContaining("expired");
+        assertThat(use(portable, Kind.PORTABLE).stream()).isEqualTo(portable.stream());
     }
 
     @Test
-    void evictsLeastRecentlyUsedStreamButNoActiveOne() throws HranaException {
-        String first = use(null);
-        String second = use(null);
-        first = use(first);
-        streams.acquire(null, "app", CALLER);
+    void evictsPortableStreamFirstThenLeastRecentlyUsedButNoActiveOne() throws HranaException {
+        Baton first = use(null, Kind.PINNED);
+        use(null, Kind.PORTABLE);
+        Baton second = use(null, Kind.PINNED);
+        first = use(first, Kind.PINNED);
+        streams.acquire(null, List.of(), "app", CALLER);
 
-        assertThatThrownBy(() -> use(second)).hasMessageContaining("expired");
-        streams.acquire(first, "app", CALLER);
-        assertThatThrownBy(() -> use(null)).hasMessageContaining("limit of 2 active streams");
+        assertThatThrownBy(() -> use(second, Kind.PINNED)).hasMessageContaining("expired");
+        streams.acquire(first, List.of(), "app", CALLER);
+        assertThatThrownBy(() -> use(null, Kind.PORTABLE)).hasMessageContaining("limit of 2 active streams");
         assertThat(host.sessions()).isEqualTo(2);
     }
 }

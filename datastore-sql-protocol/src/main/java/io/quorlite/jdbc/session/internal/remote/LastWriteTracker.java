@@ -11,11 +11,19 @@ import io.quorlite.jdbc.session.internal.SqlText;
  * for a remote session. A reopened session loses both values, and the functions would silently return 0. Not
  * thread-safe.
  */
-final class LastWriteTracker {
+public final class LastWriteTracker {
     private boolean inserted;
     private boolean changed;
     private boolean rowidForgotten;
     private boolean changesForgotten;
+
+    /** Returns a tracker for a session that replaces one whose writes are not known. */
+    public static LastWriteTracker afterUnknownWrites() {
+        LastWriteTracker tracker = new LastWriteTracker();
+        tracker.rowidForgotten = true;
+        tracker.changesForgotten = true;
+        return tracker;
+    }
 
     /**
      * Records that the session was reopened on the server, which loses the values of {@code last_insert_rowid()} and
@@ -34,7 +42,7 @@ final class LastWriteTracker {
      *
      * @throws SessionException if the request would read a lost value
      */
-    void checkAvailable(Request request) throws SessionException {
+    public void checkAvailable(Request request) throws SessionException {
         if (!rowidForgotten && !changesForgotten) {
             return;
         }
@@ -68,7 +76,7 @@ final class LastWriteTracker {
      * Records that a request succeeded. Its writes give {@code last_insert_rowid()} and {@code changes()} new values,
      * so the session may read them again.
      */
-    void recordSucceeded(Request request, Results results) {
+    public void recordSucceeded(Request request, Results results) {
         rowidForgotten = rowidForgotten && !results.haveInserted(request.sql());
         changesForgotten =
                 changesForgotten && SqlText.split(request.sql()).stream().noneMatch(SqlText::changesRows);
