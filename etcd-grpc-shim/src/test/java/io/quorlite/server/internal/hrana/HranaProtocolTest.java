@@ -146,8 +146,7 @@ class HranaProtocolTest extends HranaFixture {
         client.run("CREATE TABLE p(a PRIMARY KEY)", "CREATE TABLE k(a REFERENCES p)");
         assertThat(client.run("PRAGMA foreign_keys", "INSERT INTO k VALUES (1)", "PRAGMA quorlite_foreign_keys=off"))
                 .containsExactly("1", "SQLITE_CONSTRAINT", "");
-        client.baton = null;
-        assertThat(client.run("PRAGMA foreign_keys", "INSERT INTO k VALUES (1)"))
+        assertThat(new Client("").run("PRAGMA foreign_keys", "INSERT INTO k VALUES (1)"))
                 .containsExactly("0", "");
     }
 
