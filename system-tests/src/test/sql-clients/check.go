@@ -65,6 +65,15 @@ func features(node int) {
 	fails(reader, "DELETE FROM go", "read-only")
 }
 
+func overWebSocket() {
+	url := "ws" + strings.TrimPrefix(urls[1], "http")
+	db := sql.OpenDB(must(libsql.NewConnector(url, libsql.WithAuthToken(os.Getenv("SQL_TOKEN")))))
+	transaction := must(db.Begin())
+	must(transaction.Exec("INSERT INTO go VALUES (?, ?)", 100, "socket"))
+	equal(transaction.Commit(), nil)
+	equal(value(db, "SELECT v FROM go WHERE id = 100"), "socket")
+}
+
 func transfer(node, number int) error {
 	db := connect(node, os.Getenv("SQL_TOKEN"))
 	defer db.Close()
@@ -116,4 +125,5 @@ func main() {
 	for node := range urls {
 		features(node)
 	}
+	overWebSocket()
 }

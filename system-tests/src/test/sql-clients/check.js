@@ -4,16 +4,21 @@ import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { createClient } from "@libsql/client";
+import { openWs } from "@libsql/hrana-client";
 import { eq } from "drizzle-orm";
 import { drizzle } from "drizzle-orm/libsql";
 import { migrate } from "drizzle-orm/libsql/migrator";
 import { authors, books } from "./schema.js";
 
-const urls = String(process.env.SQL_URLS).split(",");
+const urls = String(process.env.SQL_URLS).split(",").flatMap((url) => [url, url.replace(/^http/, "ws")]);
+/** @type {import("@libsql/client").Client[]} */
+const clients = [];
 
 /** @param {number} node */
 function connect(node, authToken = process.env.SQL_TOKEN) {
-  return createClient({ url: urls[node % urls.length], authToken, intMode: "bigint" });
+  const client = createClient({ url: urls[node % urls.length], authToken, intMode: "bigint" });
+  clients.push(client);
+  return client;
 }
 
 /** @param {number} node */
@@ -37,9 +42,20 @@ async function features(node) {
   await assert.rejects(connect(node, process.env.SQL_READ_TOKEN).execute("DELETE FROM js"), { code: "SQLITE_READONLY" });
 }
 
+/** Checks version 3 over a WebSocket, which only the client's lower layer requests. */
+async function cursor() {
+  const client = openWs(urls[1], process.env.SQL_TOKEN, 3);
+  assert.equal(await client.getVersion(), 3);
+  const batch = client.openStream().batch(true);
+  const rows = batch.step().query("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 5000) SELECT i FROM n");
+  await batch.execute();
+  assert.equal((await rows)?.rows.at(-1)?.i, 5000);
+  client.close();
+}
+
 async function orm() {
   const migrationsFolder = fileURLToPath(new URL("drizzle", import.meta.url));
-  const db = drizzle({ connection: { url: urls[1], authToken: process.env.SQL_TOKEN } });
+  const db = drizzle({ connection: { url: urls[2], authToken: process.env.SQL_TOKEN } });
   await migrate(db, { migrationsFolder });
   await db.transaction(async (transaction) => {
     const [author] = await transaction.insert(authors).values({ name: "first" }).returning();
@@ -59,8 +75,9 @@ async function transfers(stopFile) {
   let unknown = false;
   for (let attempt = 0; unknown || !existsSync(stopFile); attempt++) {
     assert.ok(Date.now() < deadline, "the transfers timed out");
-    const transaction = await connect(attempt).transaction("deferred");
+    const db = connect(attempt);
     try {
+      const transaction = await db.transaction("deferred");
       await transaction.execute({ sql: "INSERT INTO transfer VALUES ('javascript', ?)", args: [done] });
       const balance = (await transaction.execute("SELECT balance FROM account")).rows[0][0];
       await transaction.execute({ sql: "UPDATE account SET balance = ? + 1", args: [balance] });
@@ -72,7 +89,7 @@ async function transfers(stopFile) {
       }
       assert.ok(unknown, "a transaction that was reported as failed has committed");
     } finally {
-      transaction.close();
+      db.close();
       await setTimeout(20);
     }
     done++;
@@ -89,4 +106,8 @@ if (process.argv[2] === "transfers") {
   for (const node of urls.keys()) {
     await features(node);
   }
+  await cursor();
+}
+for (const client of clients) {
+  client.close(); // an open WebSocket would keep the program running
 }

@@ -81,8 +81,29 @@ def transfers(stop_file: str) -> None:
     print(done)
 
 
+def restart(marker: str) -> None:
+    idle, writer = connect(1), connect(1)
+    assert idle.execute("SELECT 1").fetchall() == [(1,)]
+    writer.execute("INSERT INTO item VALUES ('lost', 0)")
+    open(marker, "x").close()
+    deadline = time.monotonic() + 180
+    while os.path.exists(marker):
+        assert time.monotonic() < deadline, "the restart timed out"
+        time.sleep(0.05)
+
+    assert idle.execute("SELECT 2").fetchall() == [(2,)]
+    with fails("STREAM_EXPIRED"):
+        writer.execute("INSERT INTO item VALUES ('lost', 0)")
+    with fails("STREAM_EXPIRED"):
+        writer.commit()
+    writer.rollback()
+    assert writer.execute("SELECT count(*) FROM item WHERE name = 'lost'").fetchall() == [(0,)]
+
+
 if sys.argv[1] == "transfers":
     transfers(sys.argv[2])
+elif sys.argv[1] == "restart":
+    restart(sys.argv[2])
 else:
     for index in range(len(URLS)):
         features(index)

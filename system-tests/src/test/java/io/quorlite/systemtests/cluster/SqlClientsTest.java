@@ -49,7 +49,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs libSQL's clients against the SQL ports of three nodes. The programs are in {@code src/test/sql-clients}, and get
  * their URLs and tokens from the environment. In the mode {@code features}, a program checks types, batches, transactions
  * and tokens on each node. In the mode {@code transfers FILE}, it increments a balance in interactive transactions until
- * the file exists, and prints the number of its commits.
+ * the file exists, and prints the number of its commits. In the mode {@code restart FILE}, the Python program opens connections to the
+ * second node, creates the file, and uses the connections again after the file is deleted.
  */
 @Full
 @RealTime
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnabledIf(value = "isInstalled", disabledReason = "no libSQL clients; run .ci/install-sql-clients")
 class SqlClientsTest {
     private static final Path CLIENTS = Path.of("../target/sql-clients").toAbsolutePath();
+    private static final String ORIGIN = "https://app.example.org";
     private static final int PORT = 2383;
     private static final long SECONDS_MAX = 180;
 
@@ -82,9 +84,9 @@ class SqlClientsTest {
     void start() throws Exception {
         cluster = AgentCluster.create();
         node = cluster.node(1);
-        node.init("--listen-sql", node.address() + ":" + PORT);
+        node.init("--cors", ORIGIN, "--listen-sql", node.address() + ":" + PORT);
         for (AgentNode other : cluster.nodes(2, 3)) {
-            other.joinBy(node, "--listen-sql", other.address() + ":" + PORT);
+            other.joinBy(node, "--cors", ORIGIN, "--listen-sql", other.address() + ":" + PORT);
         }
         node.awaitStatus(AgentNode.OK);
         node.ok(
@@ -132,8 +134,15 @@ class SqlClientsTest {
                     case GO -> List.of(program + "-go");
                 });
         line.addAll(List.of(arguments));
+        return start(line);
+    }
+
+    private RunningCommand start(List<String> line) throws IOException {
         RunningCommand started = RunningCommand.start(
-                CLIENTS.resolve(line.remove(0)), cluster.folder(), environment, line.toArray(String[]::new));
+                CLIENTS.resolve(line.get(0)),
+                cluster.folder(),
+                environment,
+                line.stream().skip(1).toArray(String[]::new));
         programs.add(started);
         return started;
     }
@@ -158,6 +167,44 @@ class SqlClientsTest {
     void drizzleMigratesAndQueries() throws Exception {
         assertThat(output(start(Language.JAVASCRIPT, "check", "orm"))).isEmpty();
         assertThat(query("SELECT count(*) FROM __drizzle_migrations")).isOne();
+    }
+
+    @Test
+    void djangoBackendsConnect() throws Exception {
+        assertThat(output(start(List.of(
+                        "django-venv/bin/python",
+                        CLIENTS.resolve("check_django.py").toString()))))
+                .isEmpty();
+    }
+
+    @Test
+    void pythonConnectionSurvivesRestartOfItsNodeButItsTransactionDoesNot() throws Exception {
+        Path marker = cluster.folder().resolve("connected");
+        RunningCommand program = start(Language.PYTHON, "check", "restart", marker.toString());
+        Polling.await("the program has connected", () -> !program.isAlive() || Files.exists(marker));
+        cluster.node(2).ok("restart");
+        node.awaitStatus(AgentNode.OK);
+        Files.deleteIfExists(marker);
+
+        assertThat(output(program)).isEmpty();
+    }
+
+    @Test
+    void preflightNeedsAnAllowedOriginButNoToken() throws Exception {
+        for (AgentNode each : cluster.nodes()) {
+            HttpRequest.Builder preflight = request(each, "/sql/shop/v2/pipeline")
+                    .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                    .header("Access-Control-Request-Method", "POST")
+                    .header("Access-Control-Request-Headers", "authorization,content-type");
+            HttpResponse<Void> allowed = send(preflight.setHeader("Origin", ORIGIN));
+
+            assertThat(allowed.statusCode()).isEqualTo(200);
+            assertThat(allowed.headers().firstValue("Access-Control-Allow-Origin"))
+                    .contains(ORIGIN);
+            assertThat(send(preflight.setHeader("Origin", "https://example.org"))
+                            .statusCode())
+                    .isEqualTo(403);
+        }
     }
 
     @Test
@@ -191,19 +238,24 @@ class SqlClientsTest {
     }
 
     private int status(String path, String token) throws Exception {
+        return send(request(node, path).header("Authorization", "Bearer " + token))
+                .statusCode();
+    }
+
+    private static HttpRequest.Builder request(AgentNode target, String path) {
+        return HttpRequest.newBuilder(URI.create("https://" + target.address() + ":" + PORT + path))
+                .timeout(Duration.ofSeconds(SECONDS_MAX));
+    }
+
+    private HttpResponse<Void> send(HttpRequest.Builder request) throws Exception {
         JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
                 .trustManager(node.pki("ca.crt").toFile())
                 .build();
-        HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + node.address() + ":" + PORT + path))
-                .header("Authorization", "Bearer " + token)
-                .timeout(Duration.ofSeconds(SECONDS_MAX))
-                .build();
         return HttpClient.newBuilder()
                 .sslContext(tls.context())
                 .build()
-                .send(request, HttpResponse.BodyHandlers.discarding())
-                .statusCode();
+                .send(request.build(), HttpResponse.BodyHandlers.discarding());
     }
 
     @Test

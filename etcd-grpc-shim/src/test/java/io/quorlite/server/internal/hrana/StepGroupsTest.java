@@ -7,6 +7,7 @@ import io.quorlite.etcd.internal.metrics.HranaMetrics;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.internal.remote.HostLimits;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.SafetyVerdict;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -92,6 +93,7 @@ class StepGroupsTest extends HranaFixture {
     }
 
     @Test
+    @Full
     void groupsGiveTheSameResultsAndErrorsAsSingleSteps() throws Exception {
         for (String middle : List.of(
                 "SELECT count(*) FROM t",
