@@ -18,6 +18,16 @@ record Goal(String text, ToDoubleFunction<SqlRow> surplus) {
                 row -> Row.medianOf(row.ratios(other)) - ratio);
     }
 
+    /**
+     * Returns the target of a workload that must not get slower: its ratio to {@code other} may be at most 20 % below
+     * {@code baseline}, the ratio that release 0.3 reached.
+     */
+    static Goal keeps(double baseline, SystemUnderTest other) {
+        return new Goal(
+                String.format(Locale.ROOT, "≥ 80 %% of %.2f × %s", baseline, other.title()),
+                row -> Row.medianOf(row.ratios(other)) - 0.8 * baseline);
+    }
+
     String verdict(SqlRow row) {
         double seen = surplus.applyAsDouble(row);
         return text + (Double.isNaN(seen) ? ": not measured" : seen >= 0 ? ": met" : ": **missed**");

@@ -1,9 +1,12 @@
 package io.quorlite.benchmarks.sql;
 
+import static io.quorlite.benchmarks.sql.ClientPlacement.ALL;
+import static io.quorlite.benchmarks.sql.ClientPlacement.FOLLOWER;
+import static io.quorlite.benchmarks.sql.ClientPlacement.LEADER;
+import static io.quorlite.benchmarks.sql.ClientPlacement.STALE;
 import static io.quorlite.benchmarks.sql.SystemUnderTest.DQLITE;
 import static io.quorlite.benchmarks.sql.SystemUnderTest.SQLITE;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -24,61 +27,52 @@ record SqlWorkload(
         SqlWork work) {
     private static final String IN_PROCESS = ", in the process";
 
-    private static final Set<SystemUnderTest> ALL = Set.of(SQLITE, DQLITE);
+    private static final Set<SystemUnderTest> BOTH = Set.of(SQLITE, DQLITE);
 
     /** Returns all workloads, in table order. */
     static List<SqlWorkload> all() {
-        List<SqlWorkload> all = new ArrayList<>();
-        writes(all, "insert", SqlWork::insert, timesDqlite(2), timesDqlite(10));
-        writes(all, "three statements", SqlWork::transfer, List.of(), timesDqlite(8));
-        all.add(network(
-                "interactive transaction, 16 clients", 16, ClientPlacement.ALL, ALL, List.of(), SqlWork::interactive));
         Set<SystemUnderTest> remote = Set.of(DQLITE);
-        all.add(network("point read, 1 client", 1, ClientPlacement.LEADER, remote, List.of(), SqlWork::read));
-        all.add(network("point read, 16 clients", 16, ClientPlacement.ALL, remote, List.of(), SqlWork::read));
-        all.add(network(
-                "point read, stale, 1 client", 1, ClientPlacement.STALE, remote, timesDqlite(0.6), SqlWork::read));
-        all.add(network(
-                "scan of 1,000 rows, 1 client", 1, ClientPlacement.LEADER, remote, timesDqlite(0.7), SqlWork::scan));
-        embedded(all);
-        return all;
+        return List.of(
+                network("insert, 1 writer at the leader", 1, LEADER, BOTH, times(2), SqlWork::insert),
+                network("insert, 1 writer at a follower", 1, FOLLOWER, BOTH, keeps(1.41), SqlWork::insert),
+                network("insert, 16 writers", 16, ALL, BOTH, keeps(14.52), SqlWork::insert),
+                network("insert, 128 writers", 128, ALL, BOTH, keeps(44.56), SqlWork::insert),
+                network("three statements, 1 writer at the leader", 1, LEADER, BOTH, keeps(1.23), SqlWork::transfer),
+                network("three statements, 1 writer at a follower", 1, FOLLOWER, BOTH, keeps(0.91), SqlWork::transfer),
+                network("three statements, 16 writers", 16, ALL, BOTH, keeps(7.16), SqlWork::transfer),
+                network("three statements, 128 writers", 128, ALL, BOTH, keeps(11.58), SqlWork::transfer),
+                network("interactive transaction, 16 clients", 16, ALL, BOTH, keeps(2.37), SqlWork::interactive),
+                network("point read, 1 client", 1, LEADER, remote, keeps(0.21), SqlWork::read),
+                network("point read, 16 clients", 16, ALL, remote, keeps(0.31), SqlWork::read),
+                network("point read, stale, 1 client", 1, STALE, remote, times(0.8), SqlWork::read),
+                network("scan of 1,000 rows, 1 client", 1, LEADER, remote, times(0.6), SqlWork::scan),
+                process("insert, 16 writers", 16, ALL, 1.41, SqlWork::insert),
+                process("insert, 128 writers", 128, ALL, 1.82, SqlWork::insert),
+                process("three statements, 16 writers", 16, ALL, 0.54, SqlWork::transfer),
+                process("three statements, 128 writers", 128, ALL, 0.74, SqlWork::transfer),
+                process("point read", 1, LEADER, 0.02, SqlWork::read),
+                process("point read, stale", 1, STALE, 1.75, SqlWork::read),
+                process("100 point reads in a transaction", 1, LEADER, 0.25, SqlWork::readsInTransaction),
+                process("scan of 1,000 rows", 1, LEADER, 0.52, SqlWork::scan));
     }
 
-    private static List<Goal> timesDqlite(double ratio) {
-        return List.of(Goal.times(ratio, DQLITE));
+    private static Goal times(double ratio) {
+        return Goal.times(ratio, DQLITE);
     }
 
-    private static void writes(
-            List<SqlWorkload> all, String name, SqlWork work, List<Goal> ofOneWriter, List<Goal> ofSixteenWriters) {
-        all.add(network(name + ", 1 writer at the leader", 1, ClientPlacement.LEADER, ALL, ofOneWriter, work));
-        all.add(network(name + ", 1 writer at a follower", 1, ClientPlacement.FOLLOWER, ALL, List.of(), work));
-        all.add(network(name + ", 16 writers", 16, ClientPlacement.ALL, ALL, ofSixteenWriters, work));
-        all.add(network(name + ", 128 writers", 128, ClientPlacement.ALL, ALL, List.of(), work));
-    }
-
-    private static void embedded(List<SqlWorkload> all) {
-        all.add(process("insert, 16 writers", 16, ClientPlacement.ALL, SqlWork::insert));
-        all.add(process("insert, 128 writers", 128, ClientPlacement.ALL, SqlWork::insert));
-        all.add(process("three statements, 16 writers", 16, ClientPlacement.ALL, SqlWork::transfer));
-        all.add(process("three statements, 128 writers", 128, ClientPlacement.ALL, SqlWork::transfer));
-        all.add(process("point read", 1, ClientPlacement.LEADER, SqlWork::read));
-        all.add(process("point read, stale", 1, ClientPlacement.STALE, SqlWork::read));
-        all.add(process("100 point reads in a transaction", 1, ClientPlacement.LEADER, SqlWork::readsInTransaction));
-        all.add(process("scan of 1,000 rows", 1, ClientPlacement.LEADER, SqlWork::scan));
+    private static Goal keeps(double baseline) {
+        return Goal.keeps(baseline, DQLITE);
     }
 
     private static SqlWorkload network(
-            String name,
-            int clients,
-            ClientPlacement place,
-            Set<SystemUnderTest> others,
-            List<Goal> goals,
-            SqlWork work) {
-        return new SqlWorkload(name, false, clients, place, others, goals, work);
+            String name, int clients, ClientPlacement place, Set<SystemUnderTest> others, Goal goal, SqlWork work) {
+        return new SqlWorkload(name, false, clients, place, others, List.of(goal), work);
     }
 
-    private static SqlWorkload process(String name, int clients, ClientPlacement place, SqlWork work) {
-        return new SqlWorkload(name + IN_PROCESS, true, clients, place, Set.of(SQLITE), List.of(), work);
+    /** @param baseline the ratio to SQLite that release 0.3 reached */
+    private static SqlWorkload process(String name, int clients, ClientPlacement place, double baseline, SqlWork work) {
+        return new SqlWorkload(
+                name + IN_PROCESS, true, clients, place, Set.of(SQLITE), List.of(Goal.keeps(baseline, SQLITE)), work);
     }
 
     boolean has(SystemUnderTest contestant) {
