@@ -10,7 +10,7 @@
   </parent>
   <artifactId>datastore-client</artifactId>
   <name>Quorlite: JDBC network client</name>
-  <description>The JDBC driver's gRPC transport, for applications that connect to a remote cluster instead of embedding a member.</description>
+  <description>The JDBC driver's network transport, for applications that connect to a remote cluster instead of embedding a member.</description>
 
   <properties>
     <module.name>io.quorlite.remote</module.name>
@@ -20,8 +20,6 @@
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
   </dependencies>
 
@@ -40,6 +38,7 @@
       <activation><property><name>!node.only</name></property></activation>
       <dependencies>
         <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>

@@ -1,16 +1,16 @@
 package io.quorlite.remote.internal;
 
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import java.io.File;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record ClientOptions(
         @Nullable String user,
         String password,
-        @Nullable SslContext tls,
+        @Nullable SSLContext tls,
         boolean plain,
         boolean create,
         boolean preferLeader,
@@ -119,7 +119,7 @@ record ClientOptions(
         return Integer.parseInt(value);
     }
 
-    private static @Nullable SslContext context(Map<String, String> options) throws SessionException {
+    private static @Nullable SSLContext context(Map<String, String> options) throws SessionException {
         File caFile = file(options, "cacert");
         File certificate = file(options, "cert");
         File key = file(options, "key");
@@ -135,19 +135,16 @@ record ClientOptions(
         }
         String reading = "cacert";
         try {
-            // The JDK's TLS provider needs no native library to be unpacked.
-            SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            if (caFile != null) {
-                context.trustManager(caFile);
-            }
+            TrustManager[] trust = caFile == null ? null : PemFiles.trust(caFile.toPath());
             reading = "cert and key";
-            if (certificate != null) {
-                context.keyManager(certificate, key);
-            }
-            return context.build();
-        } catch (SSLException | IllegalArgumentException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw invalidOption("cannot load " + reading + " (PEM format is required): " + cause.getMessage());
+            KeyManager[] identity = certificate == null || key == null
+                    ? null
+                    : PemFiles.identity(certificate.toPath(), key.toPath());
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(identity, trust, null);
+            return context;
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw invalidOption("cannot load " + reading + " (PEM format is required): " + e.getMessage());
         }
     }
 

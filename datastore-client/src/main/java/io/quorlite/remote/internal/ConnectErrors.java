@@ -1,24 +1,44 @@
 package io.quorlite.remote.internal;
 
-import io.grpc.Status;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.stream.Stream;
+import io.quorlite.remote.internal.wire.GrpcStatus;
+import java.io.IOException;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 
-/** Maps the gRPC status of a failed connection attempt to an exception with a message and an SQLSTATE. Stateless. */
+/** Maps the failure of a connection attempt to an exception with a message and an SQLSTATE. Stateless. */
 final class ConnectErrors {
     /** The SQLSTATE for failed authentication. */
     private static final String NOT_AUTHENTICATED = "28000";
 
+    private static final String CHECK_CERTIFICATES =
+            "; check cacert, and that cert and key were issued by this cluster's CA";
+
     private ConnectErrors() {}
 
-    static SessionException of(String address, Status status) {
-        String message = errorText(status);
-        return switch (status.getCode()) {
+    /** Converts a failure to connect, or to complete the TLS handshake. */
+    static SessionException of(String address, IOException failure) {
+        String text = GrpcStatus.of(failure).text();
+        String hint = "";
+        if (failure instanceof SSLException) {
+            hint = text.matches("(?i).*unrecognized (SSL message|record version).*")
+                    ? "; the server does not use TLS: remove the options cacert, cert, key and tls"
+                    : CHECK_CERTIFICATES;
+        }
+        return new SessionException(Condition.UNREACHABLE, address + ": " + text + hint);
+    }
+
+    /** Converts the loss of a connection on which the server has never responded in HTTP/2. */
+    static SessionException ofUnanswered(String address, GrpcStatus status, boolean tls) {
+        // With TLS 1.3, the server rejects a client certificate only after the client has completed the handshake.
+        String hint = tls ? CHECK_CERTIFICATES : "; if the server uses TLS, set the options cacert, cert and key";
+        return new SessionException(Condition.UNREACHABLE, address + ": " + status.text() + hint);
+    }
+
+    /** Converts the status with which a server rejected a session's stream. */
+    static SessionException of(String address, GrpcStatus status) {
+        String message = status.text();
+        return switch (status.code()) {
             case UNAUTHENTICATED, INVALID_ARGUMENT, FAILED_PRECONDITION ->
                 new SessionException(
                         NOT_AUTHENTICATED,
@@ -34,53 +54,19 @@ final class ConnectErrors {
                 new SessionException(
                         Condition.REFUSED,
                         address + " does not support SQL databases: it is an etcd server or an older Quorlite version");
-            default -> new SessionException(Condition.UNREACHABLE, address + ": " + message + hint(status));
+            default -> new SessionException(Condition.UNREACHABLE, address + ": " + message);
         };
     }
 
-    /**
-     * Converts the gRPC status of a failed login with user name and password to the exception that the application
-     * receives.
-     */
-    static SessionException ofLogin(String address, String user, Status status) {
-        return switch (status.getCode()) {
+    /** Converts the status of a failed login with user name and password. */
+    static SessionException ofLogin(String address, String user, GrpcStatus status) {
+        return switch (status.code()) {
             case UNKNOWN, INVALID_ARGUMENT ->
                 new SessionException(
                         NOT_AUTHENTICATED,
                         0,
-                        "authentication of user " + user + " failed at " + address + ": " + errorText(status));
+                        "authentication of user " + user + " failed at " + address + ": " + status.text());
             default -> of(address, status);
         };
-    }
-
-    private static String hint(Status status) {
-        String all = causes(status).map(String::valueOf).reduce("", String::concat) + status.getDescription();
-        if (all.contains("not an SSL/TLS record")) {
-            return "; the server does not use TLS: remove the options cacert, cert, key and tls";
-        }
-        if (causes(status).anyMatch(SSLException.class::isInstance)) {
-            return "; check cacert, and that cert and key were issued by this cluster's CA";
-        }
-        return all.contains("Network closed") || all.contains("reset")
-                ? "; if the server uses TLS, set the options cacert, cert and key"
-                : "";
-    }
-
-    private static Stream<Throwable> causes(Status status) {
-        return Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause);
-    }
-
-    /**
-     * Returns a one-line description of a gRPC failure: the root cause's message, or else the status description or
-     * code.
-     */
-    static String errorText(Status status) {
-        @Nullable Throwable cause = causes(status).reduce((outer, inner) -> inner).orElse(null);
-        String message = cause != null && cause.getMessage() != null
-                ? cause.getMessage().replaceFirst("^finishConnect.*: ", "") // strips the system call and errno
-                : status.getDescription();
-        return message == null
-                ? status.getCode().name().toLowerCase(Locale.ROOT)
-                : message.lines().findFirst().orElse("");
     }
 }

@@ -1,26 +1,27 @@
 package io.quorlite.remote.internal;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.StatusException;
-import io.quorlite.jdbc.session.internal.grpc.MemberRole;
-import io.quorlite.jdbc.session.internal.grpc.SessionFrame;
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.quorlite.jdbc.session.internal.remote.SqlTransport;
 import io.quorlite.jdbc.session.internal.remote.SqlTransportException;
+import io.quorlite.remote.internal.wire.GrpcConnection;
+import io.quorlite.remote.internal.wire.GrpcStatus;
+import io.quorlite.remote.internal.wire.ResponseListener;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The client's transport for one remote SQL session: a bidirectional gRPC stream on a dedicated connection.
  * Thread-safe.
  */
-final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implements SqlTransport {
+final class GrpcSqlTransport implements SqlTransport, ResponseListener {
     /**
      * The interval at which the client polls for the result of a slow statement. Polling also keeps the connection from
      * appearing idle.
@@ -35,11 +36,11 @@ final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implement
 
     private final String address;
     private final GrpcConnection connection;
-    private final ClientCall<SessionFrame, SessionFrame> call;
-    private final CompletableFuture<MemberRole> begun = new CompletableFuture<>();
-    private final Map<Integer, CompletableFuture<byte[]>> pending = new HashMap<>(); // also guards the fields below
-    private int lastRequestNumber;
-    private @Nullable String closeReason;
+    private final CompletableFuture<GrpcStatus> begun = new CompletableFuture<>();
+    private final Map<Integer, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
+    private final AtomicInteger lastRequestNumber = new AtomicInteger();
+    private final AtomicReference<@Nullable String> closeReason = new AtomicReference<>();
+    private volatile Map<String, String> responseHeaders = Map.of();
 
     /**
      * Creates the transport without starting its stream.
@@ -49,68 +50,85 @@ final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implement
     GrpcSqlTransport(String address, GrpcConnection connection) {
         this.address = address;
         this.connection = connection;
-        this.call = connection.channel().newCall(SessionFrame.CONVERSE, CallOptions.DEFAULT);
     }
 
-    /**
-     * Starts the session's gRPC stream. The future completes with the server's role when the server accepts the stream,
-     * or fails with a {@link StatusException}.
-     */
-    CompletableFuture<MemberRole> begin(Metadata headers) {
-        call.start(this, headers);
-        call.request(1);
-        return begun;
+    /** Starts the session's gRPC stream. Returns {@code OK} if the server accepts the stream, or else its error. */
+    GrpcStatus begin(Map<String, String> headers, long timeoutNanos) throws InterruptedException, TimeoutException {
+        connection.start(SessionStream.METHOD, headers, this);
+        connection.await(begun, timeoutNanos);
+        return begun.join();
     }
 
-    @Override
-    public void onHeaders(Metadata headers) {
-        begun.complete(MemberRole.of(headers));
+    /** Returns whether the member reported that it is the leader. The report may be out of date. */
+    boolean isLeader() {
+        return "true".equals(responseHeaders.get(SessionStream.IS_LEADER));
     }
 
-    @Override
-    public void onMessage(SessionFrame reply) {
-        CompletableFuture<byte[]> pendingReply;
-        synchronized (pending) {
-            pendingReply = pending.remove(reply.number());
-        }
-        call.request(1);
-        if (pendingReply != null) {
-            pendingReply.complete(reply.message());
-        }
+    /** Returns whether the member reported that it is not the leader. A member of release 0.2 reports no role. */
+    boolean isFollower() {
+        return responseHeaders.containsKey(SessionStream.IS_LEADER) && !isLeader();
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
-        String reason = "the connection to " + address + " was closed: " + ConnectErrors.errorText(status);
-        List<CompletableFuture<byte[]>> lost;
-        synchronized (pending) {
-            closeReason = reason;
-            lost = List.copyOf(pending.values());
-            pending.clear();
+    public void onHeaders(Map<String, String> headers) {
+        responseHeaders = headers;
+        begun.complete(new GrpcStatus(GrpcStatus.Code.OK, ""));
+    }
+
+    @Override
+    public void onMessage(byte[] frame) {
+        CompletableFuture<byte[]> reply = pending.remove(ByteBuffer.wrap(frame).getInt());
+        if (reply != null) {
+            reply.complete(Arrays.copyOfRange(frame, Integer.BYTES, frame.length));
         }
-        begun.completeExceptionally(new StatusException(status));
-        lost.forEach(pendingReply -> pendingReply.completeExceptionally(new SqlTransportException(true, reason)));
+    }
+
+    @Override
+    public void onClose(GrpcStatus status) {
+        String reason = "the connection to " + address + " was closed: " + status.text();
+        closeReason.compareAndSet(null, reason);
+        begun.complete(
+                status.code() == GrpcStatus.Code.OK
+                        ? new GrpcStatus(GrpcStatus.Code.UNAVAILABLE, "the server ended the stream")
+                        : status);
+        pending.values().forEach(reply -> reply.completeExceptionally(new SqlTransportException(true, reason)));
         connection.close();
     }
 
     @Override
     public CompletableFuture<byte[]> send(byte[] message) {
-        synchronized (pending) {
-            if (closeReason != null) {
-                return CompletableFuture.failedFuture(new SqlTransportException(false, closeReason));
-            }
+        // If the connection closed while it was idle, the caller must learn that the message has certainly not arrived.
+        if (!isClosed()) {
+            int number = lastRequestNumber.incrementAndGet() & ~SessionStream.MORE;
+            ByteBuffer frames = frames(number, message);
             CompletableFuture<byte[]> reply = new CompletableFuture<>();
-            lastRequestNumber = lastRequestNumber + 1 & Integer.MAX_VALUE;
-            pending.put(lastRequestNumber, reply);
-            int from = 0;
-            for (; message.length - from > PART_BYTES; from += PART_BYTES) {
-                call.sendMessage(new SessionFrame(
-                        lastRequestNumber, true, Arrays.copyOfRange(message, from, from + PART_BYTES)));
+            pending.put(number, reply);
+            if (connection.send(frames)) {
+                return reply;
             }
-            call.sendMessage(new SessionFrame(
-                    lastRequestNumber, false, from == 0 ? message : Arrays.copyOfRange(message, from, message.length)));
-            return reply;
+            pending.remove(number);
         }
+        return CompletableFuture.failedFuture(new SqlTransportException(false, String.valueOf(closeReason.get())));
+    }
+
+    private static ByteBuffer frames(int number, byte[] message) {
+        int parts = Math.max(1, (message.length + PART_BYTES - 1) / PART_BYTES);
+        ByteBuffer frames = ByteBuffer.allocate(message.length + parts * (GrpcConnection.PREFIX_BYTES + Integer.BYTES));
+        for (int part = 0; part < parts; part++) {
+            int from = part * PART_BYTES;
+            int length = Math.min(PART_BYTES, message.length - from);
+            GrpcConnection.putPrefix(frames, Integer.BYTES + length)
+                    .putInt(part < parts - 1 ? number | SessionStream.MORE : number)
+                    .put(message, from, length);
+        }
+        return frames.flip();
+    }
+
+    @Override
+    public byte[] await(CompletableFuture<byte[]> reply, long timeoutNanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        connection.await(reply, timeoutNanos);
+        return reply.get();
     }
 
     @Override
@@ -125,34 +143,20 @@ final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implement
 
     @Override
     public int messageBytesMax() {
-        return SessionFrame.MESSAGE_BYTES_MAX;
+        return SessionStream.MESSAGE_BYTES_MAX;
     }
 
     @Override
     public boolean isClosed() {
-        synchronized (pending) {
-            return closeReason != null;
-        }
+        connection.poll();
+        return closeReason.get() != null;
     }
 
-    /**
-     * Cancels the session's gRPC stream, for use if the server has rejected the stream or has not accepted it in time.
-     */
-    void cancel() {
-        call.cancel("the server did not accept the session", null);
-    }
-
-    /**
-     * Ends the client's side of the gRPC stream (half-close). The connection is closed after the server has ended its
-     * side.
-     */
+    /** Ends the stream and closes the connection, without waiting for the server. The server then ends the session. */
     @Override
     public void close() {
-        synchronized (pending) {
-            if (closeReason == null) {
-                closeReason = "the session is closed";
-                call.halfClose();
-            }
-        }
+        closeReason.compareAndSet(null, "the session is closed");
+        connection.halfClose();
+        connection.close();
     }
 }

@@ -1,11 +1,12 @@
 package io.quorlite.remote.internal;
 
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import java.io.ByteArrayInputStream;
+import io.quorlite.remote.internal.wire.GrpcConnection;
+import io.quorlite.remote.internal.wire.GrpcStatus;
+import io.quorlite.remote.internal.wire.ResponseListener;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,56 +28,62 @@ record Login(String name, String password) {
     private static final int LENGTH_AND_BYTES = 2;
     private static final int FOUR_BYTES = 5;
 
-    static final MethodDescriptor<Login, String> AUTHENTICATE = MethodDescriptor.<Login, String>newBuilder()
-            .setType(MethodDescriptor.MethodType.UNARY)
-            .setFullMethodName(MethodDescriptor.generateFullMethodName("etcdserverpb.Auth", "Authenticate"))
-            .setRequestMarshaller(new Request())
-            .setResponseMarshaller(new Response())
-            .build();
+    /**
+     * The outcome of a login.
+     *
+     * @param token the auth token; empty unless the status is {@code OK}
+     */
+    record Outcome(GrpcStatus status, String token) {}
 
-    private static final class Request implements MethodDescriptor.Marshaller<Login> {
-        @Override
-        public InputStream stream(Login login) {
-            ByteArrayOutputStream message = new ByteArrayOutputStream();
-            write(message, NAME, login.name);
-            write(message, PASSWORD, login.password);
-            return new ByteArrayInputStream(message.toByteArray());
-        }
+    /** Calls {@code Authenticate}, and waits for the outcome. */
+    Outcome call(GrpcConnection connection, long timeoutNanos) throws InterruptedException, TimeoutException {
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        connection.start("etcdserverpb.Auth/Authenticate", Map.of(), new ResponseListener() {
+            private byte[] response = {};
 
-        private static void write(ByteArrayOutputStream message, int field, String text) {
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            message.write(field << 3 | LENGTH_AND_BYTES);
-            int length = bytes.length;
-            for (; length > 0x7f; length >>>= 7) {
-                message.write(length | 0x80);
+            @Override
+            public void onMessage(byte[] message) {
+                response = message;
             }
-            message.write(length);
-            message.writeBytes(bytes);
-        }
 
-        @Override
-        public Login parse(InputStream stream) {
-            throw new UnsupportedOperationException("the client does not parse Authenticate requests");
-        }
+            @Override
+            public void onClose(GrpcStatus status) {
+                outcome.complete(status.code() == GrpcStatus.Code.OK ? decode(response) : new Outcome(status, ""));
+            }
+        });
+        byte[] request = encode();
+        ByteBuffer message = ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES + request.length);
+        connection.send(GrpcConnection.putPrefix(message, request.length).put(request).flip());
+        connection.halfClose();
+        connection.await(outcome, timeoutNanos);
+        return outcome.join();
     }
 
-    private static final class Response implements MethodDescriptor.Marshaller<String> {
-        @Override
-        public InputStream stream(String token) {
-            throw new UnsupportedOperationException("the client does not serialize Authenticate responses");
-        }
+    byte[] encode() {
+        ByteArrayOutputStream message = new ByteArrayOutputStream();
+        write(message, NAME, name);
+        write(message, PASSWORD, password);
+        return message.toByteArray();
+    }
 
-        @Override
-        public String parse(InputStream stream) {
-            try {
-                return token(ByteBuffer.wrap(stream.readAllBytes()));
-            } catch (IOException | BufferUnderflowException | IllegalArgumentException e) {
-                throw Status.INTERNAL
-                        .withDescription("cannot parse the Authenticate response")
-                        .withCause(e)
-                        .asRuntimeException();
-            }
+    private static void write(ByteArrayOutputStream message, int field, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        message.write(field << 3 | LENGTH_AND_BYTES);
+        int length = bytes.length;
+        for (; length > 0x7f; length >>>= 7) {
+            message.write(length | 0x80);
         }
+        message.write(length);
+        message.writeBytes(bytes);
+    }
+
+    static Outcome decode(byte[] response) {
+        try {
+            return new Outcome(new GrpcStatus(GrpcStatus.Code.OK, ""), token(ByteBuffer.wrap(response)));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            return new Outcome(new GrpcStatus(GrpcStatus.Code.INTERNAL, "cannot parse the Authenticate response"), "");
+        }
+    }
 
         private static String token(ByteBuffer message) {
             String token = "";
@@ -115,5 +122,4 @@ record Login(String name, String password) {
                 }
             }
         }
-    }
 }

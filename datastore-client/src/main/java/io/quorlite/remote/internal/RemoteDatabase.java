@@ -1,27 +1,23 @@
 package io.quorlite.remote.internal;
 
-import io.grpc.CallOptions;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.StatusException;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
+import io.quorlite.remote.internal.wire.GrpcConnection;
+import io.quorlite.remote.internal.wire.GrpcStatus;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.HashMap;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
-import io.quorlite.jdbc.session.internal.grpc.MemberRole;
 import io.quorlite.jdbc.session.internal.remote.RemoteSession;
 import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,14 +26,13 @@ import org.jspecify.annotations.Nullable;
  * member, because it has state there, such as cursors and {@code last_insert_rowid()}. Thread-safe.
  */
 public final class RemoteDatabase implements SessionSource {
-    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String TOKEN = "token";
 
     /**
      * etcd's require-leader gRPC header. A member that has no leader rejects a stream with this header, so the client
      * tries the next member.
      */
-    private static final Metadata.Key<String> HAS_LEADER =
-            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String HAS_LEADER = "hasleader";
 
     /**
      * The divisor of the connect timeout while the client looks for the leader. A follower has already accepted the
@@ -50,10 +45,12 @@ public final class RemoteDatabase implements SessionSource {
      *
      * @param address the member's address as shown in error messages
      */
-    private record Member(String address, Supplier<GrpcConnection> connection) {}
+    private record Member(String address, Connector connector) {}
 
-    /** A stream that a member has accepted, and on which no session has been opened yet. */
-    private record AcceptedStream(GrpcSqlTransport transport, MemberRole role) {}
+    /** Opens a connection to one member. */
+    private interface Connector {
+        GrpcConnection open(int timeoutMillis) throws IOException, InterruptedException;
+    }
 
     private final String url;
     private final String database;
@@ -86,7 +83,7 @@ public final class RemoteDatabase implements SessionSource {
             HostAndPort address = HostAndPort.parse(text);
             options.requireSafe(address);
             members.add(new Member(
-                    address.toString(), () -> GrpcConnection.open(address, options.tls(), options.connectMillis())));
+                    address.toString(), millis -> GrpcConnection.open(address.host(), address.port(), options.tls(), millis)));
         }
         return new RemoteDatabase(url, database, members, options);
     }
@@ -114,7 +111,7 @@ public final class RemoteDatabase implements SessionSource {
         return new RemoteDatabase(
                 "jdbc:quorlite://localhost/" + database,
                 database,
-                List.of(new Member(address, () -> GrpcConnection.open(socket))),
+                List.of(new Member(address, millis -> GrpcConnection.open(socket, millis))),
                 options);
     }
 
@@ -136,20 +133,20 @@ public final class RemoteDatabase implements SessionSource {
         for (int i = 0; i < order.size(); i++) {
             Member member = order.get(i);
             try {
-                AcceptedStream stream = connect(member, options.connectMillis());
-                if (search && stream.role() == MemberRole.FOLLOWER) {
+                GrpcSqlTransport stream = connect(member, options.connectMillis());
+                if (search && stream.isFollower()) {
                     search = false;
                     Session onLeader = openOnLeader(order.subList(i + 1, order.size()));
                     if (onLeader != null) {
-                        stream.transport().close();
+                        stream.close();
                         return onLeader;
                     }
                     if (Thread.currentThread().isInterrupted()) {
-                        stream.transport().close();
+                        stream.close();
                         throw new SessionException(Condition.CANCELLED, "interrupted while looking for the leader");
                     }
                 }
-                return open(member, stream.transport());
+                return open(member, stream);
             } catch (SessionException e) {
                 if (!e.is(Condition.UNREACHABLE)) {
                     throw e; // the other members would return the same error
@@ -170,11 +167,11 @@ public final class RemoteDatabase implements SessionSource {
                 return null;
             }
             try {
-                AcceptedStream stream = connect(member, options.connectMillis() / SEARCH_TIMEOUT_DIVISOR);
-                if (stream.role() == MemberRole.LEADER) {
-                    return open(member, stream.transport());
+                GrpcSqlTransport stream = connect(member, options.connectMillis() / SEARCH_TIMEOUT_DIVISOR);
+                if (stream.isLeader()) {
+                    return open(member, stream);
                 }
-                stream.transport().close();
+                stream.close();
             } catch (SessionException e) {
                 // The caller falls back to a follower, which reports any error that applies to the whole cluster.
             }
@@ -183,28 +180,59 @@ public final class RemoteDatabase implements SessionSource {
     }
 
     /**
-     * Connects to a member, logs in and starts a stream.
+     * Connects to a member, logs in, and starts a stream on which no session is open yet.
      *
-     * @param timeoutMillis the timeout of the login, and again of the stream's start
+     * @param timeoutMillis the timeout of each of these three steps
      */
-    private AcceptedStream connect(Member member, int timeoutMillis) throws SessionException {
-        GrpcConnection connection = member.connection().get();
+    private GrpcSqlTransport connect(Member member, int timeoutMillis) throws SessionException {
+        GrpcConnection connection = null;
         boolean begun = false;
         try {
-            Metadata headers = new Metadata();
-            headers.put(HAS_LEADER, "true");
-            String token = token(member, connection, timeoutMillis);
-            if (token != null) {
-                headers.put(TOKEN, token);
-            }
-            GrpcSqlTransport transport = new GrpcSqlTransport(member.address(), connection);
-            MemberRole role = begin(member, transport, headers, timeoutMillis);
+            connection = member.connector().open(timeoutMillis);
+            GrpcSqlTransport transport = begin(member, connection, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
             begun = true;
-            return new AcceptedStream(transport, role);
+            return transport;
+        } catch (SocketTimeoutException | TimeoutException e) {
+            throw new SessionException(
+                    Condition.UNREACHABLE, member.address() + ": no response within " + timeoutMillis / 1_000 + " s");
+        } catch (IOException e) {
+            throw ConnectErrors.of(member.address(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SessionException(Condition.CANCELLED, "interrupted while connecting to " + member.address());
         } finally {
-            if (!begun) {
+            if (!begun && connection != null) {
                 connection.close();
             }
+        }
+    }
+
+    private GrpcSqlTransport begin(Member member, GrpcConnection connection, long timeoutNanos)
+            throws SessionException, InterruptedException, TimeoutException {
+        Map<String, String> headers = new HashMap<>(Map.of(HAS_LEADER, "true"));
+        String user = options.user();
+        if (user != null) {
+            Login.Outcome login = new Login(user, options.password()).call(connection, timeoutNanos);
+            requireEstablished(member, connection, login.status());
+            switch (login.status().code()) {
+                case OK -> headers.put(TOKEN, login.token());
+                case FAILED_PRECONDITION -> {} // authentication is disabled
+                default -> throw ConnectErrors.ofLogin(member.address(), user, login.status());
+            }
+        }
+        GrpcSqlTransport transport = new GrpcSqlTransport(member.address(), connection);
+        GrpcStatus status = transport.begin(headers, timeoutNanos);
+        requireEstablished(member, connection, status);
+        if (status.code() != GrpcStatus.Code.OK) {
+            throw ConnectErrors.of(member.address(), status);
+        }
+        return transport;
+    }
+
+    private void requireEstablished(Member member, GrpcConnection connection, GrpcStatus status)
+            throws SessionException {
+        if (!connection.isEstablished()) {
+            throw ConnectErrors.ofUnanswered(member.address(), status, options.tls() != null);
         }
     }
 
@@ -225,53 +253,6 @@ public final class RemoteDatabase implements SessionSource {
         } finally {
             if (!opened) {
                 session.close();
-            }
-        }
-    }
-
-    /**
-     * Authenticates with the URL's user and password, and returns the etcd auth token. Returns null if no user is
-     * configured or the cluster has authentication disabled.
-     */
-    private @Nullable String token(Member member, GrpcConnection connection, int timeoutMillis)
-            throws SessionException {
-        if (options.user() == null) {
-            return null;
-        }
-        try {
-            return ClientCalls.blockingUnaryCall(
-                    connection.channel(),
-                    Login.AUTHENTICATE,
-                    CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS),
-                    new Login(options.user(), options.password()));
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION) { // authentication is disabled
-                return null;
-            }
-            throw ConnectErrors.ofLogin(member.address(), options.user(), e.getStatus());
-        }
-    }
-
-    private MemberRole begin(Member member, GrpcSqlTransport transport, Metadata headers, int timeoutMillis)
-            throws SessionException {
-        boolean begun = false;
-        try {
-            MemberRole role = transport.begin(headers).get(timeoutMillis, TimeUnit.MILLISECONDS);
-            begun = true;
-            return role;
-        } catch (ExecutionException e) {
-            throw ConnectErrors.of(
-                    member.address(),
-                    e.getCause() instanceof StatusException known ? known.getStatus() : Status.fromThrowable(e));
-        } catch (TimeoutException e) {
-            throw new SessionException(
-                    Condition.UNREACHABLE, member.address() + ": no response within " + timeoutMillis / 1_000 + " s");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SessionException(Condition.CANCELLED, "interrupted while connecting to " + member.address());
-        } finally {
-            if (!begun) {
-                transport.cancel();
             }
         }
     }

@@ -18,18 +18,17 @@ import org.jspecify.annotations.NullMarked;
 @SingleJdk
 class ArchitectureTest {
     /**
-     * The client runs in users' applications, so it must not pull in the datastore, SQLite, or a protobuf version that
-     * conflicts with theirs.
+     * The client runs in users' applications, so it must not pull in the datastore, SQLite, or a library whose
+     * version conflicts with theirs.
      */
     @ArchTest
-    static final ArchRule dependsOnlyOnSessionsAndGrpc = classes()
+    static final ArchRule dependsOnlyOnSessionsAndTheJdk = classes()
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                     "io.quorlite.remote..",
-                    "io.quorlite.jdbc.session..",
-                    "io.grpc",
-                    "io.grpc.stub..",
-                    "io.grpc.netty.shaded..",
+                    "io.quorlite.jdbc.session",
+                    "io.quorlite.jdbc.session.internal",
+                    "io.quorlite.jdbc.session.internal.remote",
                     "java..",
                     "javax.net.ssl..",
                     "org.jspecify.."));

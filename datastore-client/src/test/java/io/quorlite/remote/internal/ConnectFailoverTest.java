@@ -2,6 +2,7 @@ package io.quorlite.remote.internal;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -39,7 +40,7 @@ class ConnectFailoverTest {
     }
 
     private static Server stoppingAtFirstRequest(String reason) throws IOException {
-        ServerServiceDefinition service = ServerServiceDefinition.builder(SessionFrame.SERVICE)
+        ServerServiceDefinition service = ServerServiceDefinition.builder(SessionStream.SERVICE)
                 .addMethod(SessionFrame.CONVERSE, (call, headers) -> {
                     call.sendHeaders(new Metadata());
                     call.request(1);

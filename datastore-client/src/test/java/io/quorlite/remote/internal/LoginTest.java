@@ -1,11 +1,8 @@
 package io.quorlite.remote.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.StatusRuntimeException;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
+import io.quorlite.remote.internal.wire.GrpcStatus;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,20 +11,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the login messages against hard-coded protobuf encodings of etcd's messages. */
 class LoginTest {
-    private static String sent(String name, String password) throws IOException {
-        return HexFormat.of()
-                .formatHex(Login.AUTHENTICATE
-                        .streamRequest(new Login(name, password))
-                        .readAllBytes());
+    private static String sent(String name, String password) {
+        return HexFormat.of().formatHex(new Login(name, password).encode());
     }
 
-    private static String token(String answer) {
-        return Login.AUTHENTICATE.parseResponse(
-                new ByteArrayInputStream(HexFormat.of().parseHex(answer)));
+    private static Login.Outcome outcome(String answer) {
+        return Login.decode(HexFormat.of().parseHex(answer));
     }
 
     @Test
-    void encodesNameAndPasswordAsFieldsOneAndTwo() throws IOException {
+    void encodesNameAndPasswordAsFieldsOneAndTwo() {
         assertThat(sent("root", "pä")).isEqualTo("0a04" + "726f6f74" + "1203" + "70c3a4");
         assertThat(sent("", "x".repeat(300))).isEqualTo("0a00" + "12ac02" + "78".repeat(300));
     }
@@ -41,14 +34,13 @@ class LoginTest {
                 + "3a0141, a.b" // unknown fields of each wire type
     })
     void findsTokenAmongOtherFields(String answer, String token) {
-        assertThat(token(answer)).isEqualTo(token);
+        assertThat(outcome(answer).token()).isEqualTo(token);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"12", "1205" + "61", "12ffffffff0f" + "61", "13", "2101"})
     void rejectsMalformedResponse(String answer) {
-        assertThatThrownBy(() -> token(answer))
-                .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageContaining("cannot parse the Authenticate response");
+        assertThat(outcome(answer).status())
+                .isEqualTo(new GrpcStatus(GrpcStatus.Code.INTERNAL, "cannot parse the Authenticate response"));
     }
 }

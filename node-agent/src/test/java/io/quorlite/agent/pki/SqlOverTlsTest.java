@@ -3,6 +3,13 @@ package io.quorlite.agent.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorlite.testing.Full;
+import io.quorlite.tls.CertificateCheck;
+import java.sql.PreparedStatement;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Random;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import io.quorlite.auth.AuthChange;
 import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Accounts;
@@ -41,6 +48,7 @@ class SqlOverTlsTest {
     Path folder;
 
     private final TestPki pki = new TestPki();
+    private volatile boolean revoked;
     private Datastore store;
     private EtcdServer server;
 
@@ -48,16 +56,21 @@ class SqlOverTlsTest {
     void start() throws Exception {
         store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
         store.checkLinearizable().get(60, TimeUnit.SECONDS);
-        server = EtcdServer.start(
+        server = listen("127.0.0.1");
+        Files.writeString(folder.resolve("ca.crt"), Pem.of(List.of(pki.ca.certificate())));
+    }
+
+    private EtcdServer listen(String host) throws Exception {
+        CertificateCheck check = ClientCheck.etcd(() -> TestPki.CLUSTER, new DenyList(), InstantSource.system());
+        return EtcdServer.start(
                 store,
                 EtcdServerConfig.builder()
-                        .listen("127.0.0.1", 0)
+                        .listen(host, 0)
                         .security(new EtcdServerConfig.Security(
                                 pki.identity(pki.node(1)).tls(),
-                                ClientCheck.etcd(() -> TestPki.CLUSTER, new DenyList(), InstantSource.system())))
+                                (certificate, member) -> revoked ? "revoked" : check.refusal(certificate, member)))
                         .access(new AccessConfig(TokenSettings.SIMPLE, 4, EtcdCaller::of, false))
                         .build());
-        Files.writeString(folder.resolve("ca.crt"), Pem.of(List.of(pki.ca.certificate())));
     }
 
     @AfterEach
@@ -107,6 +120,58 @@ class SqlOverTlsTest {
         }
         SQLException plain = refused("jdbc:quorlite://127.0.0.1:" + server.port() + "/app");
         assertThat(plain.getMessage()).contains("if the server uses TLS, set the options cacert, cert and key");
+    }
+
+    @Test
+    void acceptsKeyInOpenSslFormatAndTransfersLargeValues() throws Exception {
+        Credentials client = pki.client();
+        String url = as(client);
+        byte[] key = PrivateKeyInfo.getInstance(client.key().getEncoded()).getPrivateKey().getOctets();
+        Files.writeString(
+                folder.resolve("own.key"),
+                "-----BEGIN EC PRIVATE KEY-----\n%s\n-----END EC PRIVATE KEY-----\n"
+                        .formatted(Base64.getMimeEncoder().encodeToString(key)));
+        byte[] photo = new byte[5_000_000];
+        new Random(1).nextBytes(photo);
+
+        try (Connection connection = DriverManager.getConnection(url);
+                PreparedStatement statement = connection.prepareStatement("SELECT ?")) {
+            statement.setBytes(1, photo);
+            try (ResultSet row = statement.executeQuery()) {
+                row.next();
+                assertThat(Arrays.mismatch(row.getBytes(1), photo)).isEqualTo(-1);
+            }
+        }
+    }
+
+    @Test
+    void rejectsServerCertificateOfAnotherCaOrHost() throws Exception {
+        EtcdServer misnamed = listen("127.0.0.7");
+        String url = as(pki.client());
+        try {
+            assertThat(refused(url.replace("127.0.0.1:" + server.port(), "127.0.0.7:" + misnamed.port())).getMessage())
+                    .contains("No subject alternative names matching IP address 127.0.0.7");
+        } finally {
+            misnamed.stop();
+        }
+        Files.writeString(folder.resolve("ca.crt"), Pem.of(List.of(new TestPki().ca.certificate())));
+        assertThat(refused(url).getMessage()).contains("check cacert");
+    }
+
+    @Test
+    @Full
+    void revocationClosesConnectionDuringAStatement() throws Exception {
+        try (Connection connection = DriverManager.getConnection(as(pki.client()));
+                Statement statement = connection.createStatement()) {
+            revoked = true;
+            SQLException lost = catchThrowableOfType(
+                    SQLException.class,
+                    () -> statement.executeQuery(
+                            "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n"));
+
+            assertThat(lost.getSQLState()).startsWith("08");
+            assertThat(connection.isClosed()).isTrue();
+        }
     }
 
     @Test

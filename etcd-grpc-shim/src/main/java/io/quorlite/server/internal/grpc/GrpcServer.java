@@ -1,5 +1,7 @@
 package io.quorlite.server.internal.grpc;
 
+import io.quorlite.server.internal.loop.DedicatedLoops;
+import io.quorlite.server.internal.metrics.Descriptors;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -53,6 +55,7 @@ public final class GrpcServer {
     private final MetadataLimit metadata = new MetadataLimit();
     private final AcceptLimit connections;
     private final ServerEventLoops loops;
+    private final DedicatedLoops dedicated;
     private final List<Server> servers = new ArrayList<>();
     private final List<Future<?>> timers;
 
@@ -70,6 +73,8 @@ public final class GrpcServer {
         this.gate = new LeaderGate(replication::hasLeader);
         this.meter = new ResponseMeter(config.clients().streamsMax());
         this.loops = loops;
+        this.dedicated = new DedicatedLoops(
+                DedicatedLoops.limit(Descriptors.ofThisProcess(), config.clients().connectionsMax()), loops.workers());
         families.forEach(this::add);
         this.http = http(HttpPaths.of(families), new HttpMethods(families, services));
         // TCP, Unix sockets, SQL and probes have separate quotas, so that local tools and health checks can connect
@@ -172,6 +177,7 @@ public final class GrpcServer {
             Thread.currentThread().interrupt();
         }
         servers.forEach(Server::shutdownNow);
+        dedicated.close();
         loops.close();
     }
 
@@ -214,7 +220,7 @@ public final class GrpcServer {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
 
         KeepAlive keepAlive = config.keepAlive();
-        builder.protocolNegotiator(new PrefaceNegotiator(http(listener), listener))
+        builder.protocolNegotiator(new PrefaceNegotiator(http(listener), listener, dedicated))
                 .channelFactory(() -> loops.listening(address, accepted))
                 .bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())

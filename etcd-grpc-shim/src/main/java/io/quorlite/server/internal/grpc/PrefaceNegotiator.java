@@ -1,5 +1,7 @@
 package io.quorlite.server.internal.grpc;
 
+import io.quorlite.server.internal.loop.DedicatedLoops;
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
@@ -31,18 +33,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves gRPC and HTTP/1.1 on one port, as etcd does. A connection that starts with the HTTP/2 preface goes to gRPC,
  * and any other to the HTTP/1.1 handlers. It acts as gRPC's protocol negotiator, and its handler removes itself once
- * the protocol is known. Thread-safe.
+ * the protocol is known. A connection of the JDBC driver first moves to a dedicated event loop. Thread-safe.
  */
 final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
     private static final byte TLS_HANDSHAKE_RECORD = 0x16;
 
+    /** The offset of a client's first HTTP/2 setting, after the complete preface and the header of the settings frame. */
+    private static final int FIRST_SETTING_AT = 24 + 9;
+
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
     private final HttpServerContext http;
     private final ClientListener listener;
+    private final DedicatedLoops dedicated;
     private final @Nullable ConnectionSecurity security;
 
-    PrefaceNegotiator(HttpServerContext http, ClientListener listener) {
+    PrefaceNegotiator(HttpServerContext http, ClientListener listener, DedicatedLoops dedicated) {
+        this.dedicated = dedicated;
         this.http = http;
         this.listener = listener;
         this.security = listener.tls();
@@ -73,6 +80,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
         private @Nullable ProtocolNegotiationEvent negotiation;
         private @Nullable SslHandler tls;
         private boolean rejected;
+        private boolean moving;
         private @Nullable Future<?> timeout;
 
         Sniffer(GrpcHttp2ConnectionHandler grpcHandler) {
@@ -115,9 +123,15 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
                 return;
             }
             first = Unpooled.wrappedBuffer(first, bytes);
+            if (moving) {
+                return;
+            }
             int seen = Math.min(first.readableBytes(), PREFACE.length);
             if (!beginsAsPreface(seen)) {
                 handOver(ctx, listener.servesOnlySql() ? Protocol.SQL_WITH_TOKEN : Protocol.PROBES, this::addHttp);
+            } else if (announcesSqlSession() && listener.protocols().contains(Protocol.GRPC)) {
+                moving = true;
+                dedicated.adopt(ctx.channel(), () -> handOver(ctx, Protocol.GRPC, this::addGrpc));
             } else if (seen == PREFACE.length) {
                 handOver(ctx, Protocol.GRPC, this::addGrpc);
             }
@@ -130,6 +144,12 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
 
         private static boolean beginsAsTls(ByteBuf bytes) {
             return bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE_RECORD;
+        }
+
+        /** Checks only the bytes that have arrived. The driver sends them at once, and a miss costs only speed. */
+        private boolean announcesSqlSession() {
+            return first.readableBytes() >= FIRST_SETTING_AT + Short.BYTES
+                    && first.getUnsignedShort(first.readerIndex() + FIRST_SETTING_AT) == SessionStream.SESSION_SETTING;
         }
 
         private boolean beginsAsPreface(int length) {

@@ -1,5 +1,7 @@
 package io.quorlite.server.internal.sql;
 
+import io.quorlite.server.internal.loop.DedicatedLoop;
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -27,7 +29,7 @@ public final class SessionService implements BindableService {
     private static final int WAITING_MAX = 8;
 
     private static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
-            "the SQL session message exceeds the limit of " + SessionFrame.MESSAGE_BYTES_MAX + " bytes");
+            "the SQL session message exceeds the limit of " + SessionStream.MESSAGE_BYTES_MAX + " bytes");
     private static final Status OUT_OF_MEMORY = Status.UNAVAILABLE.withDescription(
             "the memory limit for requests from SQL clients is reached; reconnect later");
 
@@ -57,7 +59,7 @@ public final class SessionService implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return ServerServiceDefinition.builder(SessionFrame.SERVICE)
+        return ServerServiceDefinition.builder(SessionStream.SERVICE)
                 .addMethod(SessionFrame.CONVERSE, (call, headers) -> begin(call))
                 .build();
     }
@@ -95,8 +97,10 @@ public final class SessionService implements BindableService {
         Stream(ServerCall<SessionFrame, SessionFrame> call, SqlPermissions permissions) {
             this.call = call;
             this.permissions = permissions;
-            this.client = host.connect(AuthorizedSession.restrict(host.databases(), permissions));
             this.loop = ClientConnection.loopOf(call);
+            this.client = host.connect(
+                    AuthorizedSession.restrict(host.databases(), permissions),
+                    task -> loop instanceof DedicatedLoop own && own.offer(task));
         }
 
         @Override
@@ -119,7 +123,7 @@ public final class SessionService implements BindableService {
         }
 
         private void buffer(byte[] part) {
-            if (parts.size() + part.length > SessionFrame.MESSAGE_BYTES_MAX) {
+            if (parts.size() + part.length > SessionStream.MESSAGE_BYTES_MAX) {
                 end(TOO_LONG);
             } else if (!client.tryReserve(part.length)) {
                 end(OUT_OF_MEMORY);

@@ -1,5 +1,7 @@
 package io.quorlite.server.internal.grpc;
 
+import io.quorlite.server.internal.loop.DedicatedLoops;
+import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -32,6 +34,16 @@ public final class ServedService implements AutoCloseable {
             BooleanSupplier hasLeader,
             Status noLeader)
             throws IOException {
+        this(service, probes, hasLeader, noLeader, new DedicatedLoops(100, GlobalEventExecutor.INSTANCE));
+    }
+
+    public ServedService(
+            BindableService service,
+            Map<String, ServiceFamily.Probe> probes,
+            BooleanSupplier hasLeader,
+            Status noLeader,
+            DedicatedLoops dedicated)
+            throws IOException {
         gate = new LeaderGate(hasLeader);
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = NettyServerBuilder.forAddress(address)
@@ -43,7 +55,7 @@ public final class ServedService implements AutoCloseable {
                                 new ResponseMemoryLimiter(Long.MAX_VALUE),
                                 new CallCounts(),
                                 1 << 20),
-                        ClientListener.of(List.of(address), null).get(0)))
+                        ClientListener.of(List.of(address), null).get(0), dedicated))
                 .directExecutor()
                 .addService(ServerInterceptors.intercept(MalformedRequests.wrap(service), gate.interceptor(noLeader)))
                 .build()

@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.session.internal.grpc;
 
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.Metadata;
 
 /**
@@ -14,18 +15,12 @@ public enum MemberRole {
     UNKNOWN;
 
     private static final Metadata.Key<String> IS_LEADER =
-            Metadata.Key.of("quorlite-is-leader", Metadata.ASCII_STRING_MARSHALLER);
+            Metadata.Key.of(SessionStream.IS_LEADER, Metadata.ASCII_STRING_MARSHALLER);
 
     /** Returns the response headers with which a member accepts a stream. */
     public static Metadata headers(boolean leader) {
         Metadata headers = new Metadata();
         headers.put(IS_LEADER, String.valueOf(leader));
         return headers;
-    }
-
-    /** Returns the role that a member's response headers report. */
-    public static MemberRole of(Metadata headers) {
-        String leader = headers.get(IS_LEADER);
-        return leader == null ? UNKNOWN : leader.equals("true") ? LEADER : FOLLOWER;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.session.internal.grpc;
 
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -12,25 +13,20 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A message on the gRPC stream of a remote SQL session, or one chunk of a large message. Used by both client and
- * server.
+ * A message on the gRPC stream of a remote SQL session, or one chunk of a large message. The server's form; the
+ * driver writes the same bytes without gRPC's classes.
  *
  * @param number the request number that the client assigns; the response has the same number
  * @param more whether another chunk of the same message follows
  */
 @SuppressWarnings("ArrayRecordComponent") // frames are never compared
 public record SessionFrame(int number, boolean more, byte[] message) {
-    private static final int MORE = 1 << 31;
-
-    /** The maximum message size: the 8 MiB limit of a transaction, plus headroom for encoding. */
-    public static final int MESSAGE_BYTES_MAX = 9 << 20;
-
-    public static final String SERVICE = "quorlite.sql.v1.Sessions";
+    private static final int MORE = SessionStream.MORE;
 
     public static final MethodDescriptor<SessionFrame, SessionFrame> CONVERSE =
             MethodDescriptor.<SessionFrame, SessionFrame>newBuilder()
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Converse"))
+                    .setFullMethodName(SessionStream.METHOD)
                     .setRequestMarshaller(new FrameMarshaller())
                     .setResponseMarshaller(new FrameMarshaller())
                     .build();

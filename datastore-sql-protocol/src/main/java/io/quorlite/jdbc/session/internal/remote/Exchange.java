@@ -136,9 +136,8 @@ final class Exchange {
     private byte[] await(CompletableFuture<byte[]> reply) throws SqlTransportException {
         while (true) {
             try {
-                return hasDeadline
-                        ? reply.get(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS)
-                        : reply.get();
+                return transport.await(
+                        reply, hasDeadline ? Math.max(0, deadlineNanos - System.nanoTime()) : Long.MAX_VALUE);
             } catch (InterruptedException e) {
                 interrupted = true;
                 var unused = transport.send(RemoteRequest.cancel(session, number));

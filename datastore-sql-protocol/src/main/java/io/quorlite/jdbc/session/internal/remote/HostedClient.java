@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import java.util.concurrent.Executor;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import java.util.Collections;
@@ -20,6 +21,7 @@ public final class HostedClient implements AutoCloseable {
 
     private final SessionHost host;
     private final SessionHost.Databases databases;
+    private final Executor calls;
     private final Map<Long, HostedSession> sessions = new ConcurrentHashMap<>();
     private final Set<Long> closedIds = Collections.newSetFromMap(
             new LinkedHashMap<>() { // guarded by itself
@@ -32,7 +34,8 @@ public final class HostedClient implements AutoCloseable {
             });
     private volatile boolean closed;
 
-    HostedClient(SessionHost host, SessionHost.Databases databases) {
+    HostedClient(SessionHost host, SessionHost.Databases databases, Executor calls) {
+        this.calls = calls;
         this.host = host;
         this.databases = databases;
     }
@@ -122,7 +125,7 @@ public final class HostedClient implements AutoCloseable {
             }
         }
         host.reserveSession();
-        HostedSession session = new HostedSession(host, databases, request.database(), request.create());
+        HostedSession session = new HostedSession(host, databases, calls, request.database(), request.create());
         sessions.put(request.session(), session);
         if (closed) { // this client was closed concurrently, so close the new session too
             close();

@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import java.util.concurrent.Executor;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
@@ -42,6 +43,7 @@ final class HostedSession {
 
     private final SessionHost host;
     private final SessionHost.Databases databases;
+    private final Executor calls;
     private final String database;
     private final boolean create;
     private final PollTimer timer;
@@ -60,7 +62,8 @@ final class HostedSession {
     private boolean closed;
     private long usedNanos;
 
-    HostedSession(SessionHost host, SessionHost.Databases databases, String database, boolean create) {
+    HostedSession(SessionHost host, SessionHost.Databases databases, Executor calls, String database, boolean create) {
+        this.calls = calls;
         this.host = host;
         this.databases = databases;
         this.database = database;
@@ -85,7 +88,7 @@ final class HostedSession {
         return poll(request.number(), 0, request.waitMillis());
     }
 
-    /** Starts a call on one of the server's {@code sql-session} threads. The caller must hold this object's lock. */
+    /** Starts a call, which runs after this method has returned. The caller must hold this object's lock. */
     private void begin(RemoteRequest request, int bytes) throws SessionException {
         if (running) {
             throw new SessionException(Condition.OTHER, "the session is still running the previous request");
@@ -98,7 +101,7 @@ final class HostedSession {
         }
         CompletableFuture<byte[]> done = new CompletableFuture<>();
         try {
-            host.threads().execute(() -> run(request.call(), done));
+            calls.execute(() -> run(request.call(), done));
         } catch (RejectedExecutionException e) {
             throw new SessionException(Condition.UNREACHABLE, "this member is shutting down; retry on another member");
         }

@@ -1,5 +1,7 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import java.util.HashSet;
+import java.util.function.Predicate;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
@@ -17,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * The server that runs the SQL sessions of remote clients. Calls run on the server's own threads, which are started on
- * demand and exit when idle. Thread-safe.
+ * demand and exit when idle, or on a thread that the client's connection lends. Thread-safe.
  */
 public final class SessionHost implements AutoCloseable {
     private static final long THREAD_IDLE_SECONDS = 10;
@@ -51,6 +53,7 @@ public final class SessionHost implements AutoCloseable {
     private final Supplier<PollTimer> timers;
     private final ThreadPoolExecutor threads;
     private final Set<HostedClient> clients = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> borrowed = new HashSet<>(); // the connections' threads that run a call; guarded by itself
     private final AtomicInteger sessions = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
@@ -87,9 +90,37 @@ public final class SessionHost implements AutoCloseable {
 
     /** Registers a client that has its own view of the databases, for example one that enforces its permissions. */
     public HostedClient connect(Databases visible) {
-        HostedClient client = new HostedClient(this, visible);
+        return connect(visible, call -> false);
+    }
+
+    /**
+     * Registers a client whose connection has a {@linkplain LargeStack large-stack} thread that can run calls.
+     *
+     * @param ownThread accepts a call to run later, or returns false; must not block
+     */
+    public HostedClient connect(Databases visible, Predicate<Runnable> ownThread) {
+        HostedClient client = new HostedClient(this, visible, call -> {
+            if (threads.isShutdown() || !ownThread.test(() -> runBorrowed(call))) {
+                threads.execute(call);
+            }
+        });
         clients.add(client);
         return client;
+    }
+
+    private void runBorrowed(Runnable call) {
+        synchronized (borrowed) {
+            borrowed.add(Thread.currentThread());
+        }
+        try {
+            call.run();
+        } finally {
+            synchronized (borrowed) {
+                borrowed.remove(Thread.currentThread());
+                borrowed.notifyAll();
+            }
+            Thread.interrupted(); // an interrupt was meant for the call, not for the connection
+        }
     }
 
     void remove(HostedClient client) {
@@ -158,13 +189,20 @@ public final class SessionHost implements AutoCloseable {
     public void close() {
         clients.forEach(HostedClient::close);
         threads.shutdown();
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX);
         try {
-            if (!threads.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                threads.shutdownNow();
+            threads.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+            synchronized (borrowed) {
+                while (!borrowed.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+                    TimeUnit.NANOSECONDS.timedWait(borrowed, deadlineNanos - System.nanoTime());
+                }
             }
         } catch (InterruptedException e) {
-            threads.shutdownNow();
             Thread.currentThread().interrupt();
+        }
+        threads.shutdownNow();
+        synchronized (borrowed) {
+            borrowed.forEach(Thread::interrupt);
         }
     }
 }

@@ -1,10 +1,13 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * The client's transport to a {@link SessionHost}, the server for remote SQL sessions. It delivers each message at most
- * once and returns the reply. Thread-safe and non-blocking.
+ * once and returns the reply. Thread-safe; only {@link #await} blocks.
  */
 public interface SqlTransport extends AutoCloseable {
     /**
@@ -12,6 +15,16 @@ public interface SqlTransport extends AutoCloseable {
      * {@link SqlTransportException}.
      */
     CompletableFuture<byte[]> send(byte[] message);
+
+    /**
+     * Waits for a reply that {@link #send} has returned. A transport without its own thread reads the reply here.
+     *
+     * @param timeoutNanos {@link Long#MAX_VALUE} for no limit
+     */
+    default byte[] await(CompletableFuture<byte[]> reply, long timeoutNanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return timeoutNanos == Long.MAX_VALUE ? reply.get() : reply.get(timeoutNanos, TimeUnit.NANOSECONDS);
+    }
 
     /**
      * Returns how long to keep retrying after a message is lost, or 0 if a loss means that the transport has failed

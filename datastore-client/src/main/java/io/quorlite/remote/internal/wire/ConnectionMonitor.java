@@ -1,0 +1,54 @@
+package io.quorlite.remote.internal.wire;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The driver's only lasting thread, which calls {@link GrpcConnection#tick} on all open connections once a second. The
+ * thread exits after the last connection has closed. Thread-safe.
+ */
+final class ConnectionMonitor {
+    private static final Set<GrpcConnection> OPEN = new HashSet<>(); // also guards the next field
+    private static boolean running;
+
+    private ConnectionMonitor() {}
+
+    static void add(GrpcConnection connection) {
+        synchronized (OPEN) {
+            if (!running) {
+                Thread thread = new Thread(null, ConnectionMonitor::run, "quorlite-keepalive", 0, false);
+                thread.setDaemon(true);
+                thread.start();
+                running = true;
+            }
+            OPEN.add(connection);
+        }
+    }
+
+    static void remove(GrpcConnection connection) {
+        synchronized (OPEN) {
+            OPEN.remove(connection);
+        }
+    }
+
+    private static void run() {
+        while (true) {
+            try {
+                TimeUnit.SECONDS.sleep(1);
+                List<GrpcConnection> open;
+                synchronized (OPEN) {
+                    running = !OPEN.isEmpty();
+                    if (!running) {
+                        return;
+                    }
+                    open = List.copyOf(OPEN);
+                }
+                open.forEach(GrpcConnection::tick);
+            } catch (InterruptedException | OutOfMemoryError e) {
+                // Open connections still need the thread. The application may recover from its lack of memory.
+            }
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.quorlite.jdbc.session.internal;
+
+/** The constants of the gRPC stream that carries a remote SQL session. The driver and the server share them. */
+public final class SessionStream {
+    public static final String SERVICE = "quorlite.sql.v1.Sessions";
+    public static final String METHOD = SERVICE + "/Converse";
+
+    /** The maximum message size: the 8 MiB limit of a transaction, plus headroom for encoding. */
+    public static final int MESSAGE_BYTES_MAX = 9 << 20;
+
+    /** The bit of a request number that signals that another chunk of the same message follows. */
+    public static final int MORE = 1 << 31;
+
+    /** The response header in which a member reports whether it is the leader, as {@code true} or {@code false}. */
+    public static final String IS_LEADER = "quorlite-is-leader";
+
+    /**
+     * The id of the HTTP/2 setting with which the driver announces that its connection carries one SQL session. The
+     * driver sends it as its first setting. HTTP/2 requires other servers and proxies to ignore it.
+     */
+    public static final int SESSION_SETTING = 0xf151;
+
+    private SessionStream() {}
+}

@@ -1,0 +1,175 @@
+package io.quorlite.server.internal.loop;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelException;
+import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.DefaultSelectStrategyFactory;
+import io.quorlite.jdbc.session.internal.LargeStack;
+import io.quorlite.server.internal.metrics.Descriptors;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A server's dedicated event loops, their limit, and the timer that attends to loops with a slow call. Thread-safe. */
+public final class DedicatedLoops implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DedicatedLoops.class);
+
+    /** The limit of loops, and so of threads that idle connections can occupy. */
+    static final int LOOPS_MAX = 128;
+
+    /** A loop's epoll instance, event descriptor and timer. */
+    private static final int DESCRIPTORS_PER_LOOP = 3;
+
+    /** The descriptors that neither client connections nor loops may use. Covers the reserve in {@code ClientLimits}. */
+    private static final int DESCRIPTORS_RESERVED = 256;
+
+    /** The interval of I/O during a slow call. A cancellation waits for at most two intervals. */
+    private static final long CHECK_MILLIS = 10;
+
+    /**
+     * The time after its first call at which a loop's thread is replaced. A deeply nested statement can touch many
+     * megabytes of the stack, which only the thread's exit releases.
+     */
+    private static final long THREAD_MILLIS = 10_000;
+
+    private static final int EVENTS_MAX = 4;
+
+    private final int loopsMax;
+    private final ScheduledExecutorService shared;
+    private final long threadMillis;
+    private final ThreadFactory threads = LargeStack.threads("sql-connection");
+    private final Set<DedicatedLoop> open = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean watching = new AtomicBoolean();
+    private boolean closed; // guarded by this
+
+    /**
+     * Creates the set without starting a loop.
+     *
+     * @param shared the shared event loops, which run the timer
+     */
+    public DedicatedLoops(int loopsMax, ScheduledExecutorService shared) {
+        this(loopsMax, shared, THREAD_MILLIS);
+    }
+
+    DedicatedLoops(int loopsMax, ScheduledExecutorService shared, long threadMillis) {
+        this.loopsMax = loopsMax;
+        this.shared = shared;
+        this.threadMillis = threadMillis;
+    }
+
+    /** Returns the limit of loops, which may use only the descriptors that the connection limit leaves. */
+    public static int limit(Descriptors descriptors, int connectionsMax) {
+        long spare = descriptors.max() - descriptors.open() - connectionsMax - DESCRIPTORS_RESERVED;
+        return (int) Math.max(0, Math.min(LOOPS_MAX, spare / DESCRIPTORS_PER_LOOP));
+    }
+
+    /**
+     * Moves a connection to a loop of its own, unless the limit is reached. Must be called on the connection's event
+     * loop, before any handler has stored that loop.
+     *
+     * @param then runs on the connection's final loop; does not run if the connection closes first
+     */
+    public void adopt(Channel channel, Runnable then) {
+        DedicatedLoop loop = start();
+        if (loop == null) {
+            then.run();
+            return;
+        }
+        var unused = channel.deregister().addListener(deregistered -> {
+            var unusedRegistration = loop.register(channel).addListener(registered -> {
+                var unusedClose = channel.closeFuture().addListener(closing -> loop.shutdownGracefully());
+                if (registered.isSuccess()) {
+                    then.run();
+                } else {
+                    channel.unsafe().close(channel.voidPromise());
+                    var unusedShutdown = loop.shutdownGracefully();
+                }
+            });
+        });
+    }
+
+    private synchronized @Nullable DedicatedLoop start() {
+        if (closed || open.size() >= loopsMax) {
+            return null;
+        }
+        IoHandlerFactory io = Epoll.isAvailable()
+                ? EpollIoHandler.newFactory(EVENTS_MAX, DefaultSelectStrategyFactory.INSTANCE)
+                : NioIoHandler.newFactory();
+        DedicatedLoop loop;
+        try {
+            loop = new DedicatedLoop(this, io, shared, threads, threadMillis);
+        } catch (ChannelException | IllegalStateException e) {
+            LOG.debug("cannot open a dedicated event loop; the connection uses a shared one", e);
+            return null;
+        }
+        open.add(loop);
+        if (!loop.startThread()) {
+            release(loop);
+            return null;
+        }
+        return loop;
+    }
+
+    /** Frees the place of a loop that has no thread. */
+    void release(DedicatedLoop loop) {
+        open.remove(loop);
+        loop.abort();
+    }
+
+    /** Returns the number of loops that have a thread. */
+    public int size() {
+        return open.size();
+    }
+
+    /** Ensures that the timer runs. The timer stays on while calls follow each other, so that they need not wake it. */
+    void watch() {
+        if (!watching.get() && watching.compareAndSet(false, true)) {
+            scheduleCheck();
+        }
+    }
+
+    private void scheduleCheck() {
+        try {
+            var unused = shared.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            // The server has stopped, and has closed the connections.
+        }
+    }
+
+    private void check() {
+        boolean active = false;
+        try {
+            for (DedicatedLoop loop : open) {
+                active |= loop.checkProgress();
+            }
+        } finally {
+            if (active) {
+                scheduleCheck();
+            } else {
+                watching.set(false);
+                if (open.stream().anyMatch(DedicatedLoop::isInCall)) { // the call found the timer still on
+                    watch();
+                }
+            }
+        }
+    }
+
+    /** Closes all loops and their connections. Does not wait for running calls. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        open.forEach(DedicatedLoop::abort);
+    }
+}
