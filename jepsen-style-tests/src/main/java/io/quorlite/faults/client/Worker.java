@@ -28,7 +28,9 @@ public final class Worker implements AutoCloseable {
     private int node;
     private int process;
     private int workloadProcess = -1;
-    private final SqlClient sql = new SqlClient(this);
+    private final SqlClient sql = new SqlClient(this, "faults");
+    private final SqlClient orders = new SqlClient(this, "orders");
+    private @Nullable Worker companion;
 
     /** The clients of a cluster's nodes, by node index. */
     public interface Cluster {
@@ -105,6 +107,24 @@ public final class Worker implements AutoCloseable {
     /** Returns this worker's SQL client. */
     public SqlClient sql() {
         return sql;
+    }
+
+    /** Returns this worker's client of a second SQL database, which has its own write lock and commit groups. */
+    public SqlClient orders() {
+        return orders;
+    }
+
+    /** Returns a second worker, for a call that must overlap one of this worker's. It is closed with this worker. */
+    public Worker companion() {
+        if (companion == null) {
+            companion = new Worker(history, cluster, new Random(random.nextLong()), deadline);
+        }
+        return companion;
+    }
+
+    /** Returns the number of nodes. */
+    public int nodes() {
+        return cluster.size();
     }
 
     String databaseUrl(String database) {
@@ -208,6 +228,10 @@ public final class Worker implements AutoCloseable {
     @Override
     public void close() {
         sql.close();
+        orders.close();
+        if (companion != null) {
+            companion.close();
+        }
     }
 
     private Result recordError(ErrorOutcome error) {

@@ -89,6 +89,23 @@ public sealed interface Response {
     }
 
     /**
+     * The evidence that an order exists.
+     *
+     * @param key the order's generated key; null if the client saw only a constraint error
+     */
+    record OrderFound(@Nullable Long key) implements Response {}
+
+    /** The evidence that an order does not exist. */
+    record OrderMissing() implements Response {}
+
+    /** The generated keys of all orders, by name. */
+    record Orders(SortedMap<String, Long> keys) implements Response {
+        public Orders {
+            keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
+        }
+    }
+
+    /**
      * The response to a successful lock acquisition or renewal.
      *
      * @param fence the fencing token, which increases with every new holder

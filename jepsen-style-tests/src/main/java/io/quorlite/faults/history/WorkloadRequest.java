@@ -29,6 +29,33 @@ public sealed interface WorkloadRequest extends RecordedRequest {
      */
     record InSql(StoreRequest request) implements WorkloadRequest {}
 
+    /** An operation on the table of orders, which accompanies every SQL workload. An order has a unique name and a generated key, and is never deleted. */
+    sealed interface OnOrders extends WorkloadRequest {}
+
+    /** The only transaction that tries to commit the order {@code name}. Its response is a {@link Response.OrderFound} with the generated key. */
+    record OrderInsert(String name) implements OnOrders {}
+
+    /**
+     * A transaction that looks for an order, and commits nothing. It counts as successful if the client learned something: {@link Response.OrderFound} however the
+     * transaction ended, and {@link Response.OrderMissing} only if the server confirmed the reads.
+     */
+    record OrderProbe(String name, Probe probe) implements OnOrders {}
+
+    /** The statement with which an {@link OrderProbe} looks for an order. */
+    enum Probe {
+        /** A {@code SELECT} in an immediate transaction that rolls back. */
+        SELECT,
+        /** An {@code UPDATE ... RETURNING} in a transaction that rolls back. */
+        RETURNING,
+        /** An {@code INSERT} of the same name in a transaction that rolls back. A UNIQUE error means that the order exists. */
+        INSERT,
+        /** An auto-commit batch that inserts the same name and then NULL. The kind of constraint error shows whether the order exists. */
+        BATCH
+    }
+
+    /** A read of all orders. Its response is a {@link Response.Orders}. */
+    record OrdersRead() implements OnOrders {}
+
     /** A lock acquisition. Success means that the owner holds the lock. */
     record LockAcquire(String lock, String owner) implements WorkloadRequest {}
 

@@ -27,9 +27,9 @@ public final class Loads {
             case WATCH -> new WatchLoad();
             case LEASE -> new LeaseLoad();
             case LOCK -> new LockLoad();
-            case SQL_APPEND -> new WithKeys(new SqlAppendLoad());
-            case SQL_BANK -> new WithKeys(new SqlBankLoad());
-            case SQL_REGISTER -> new WithKeys(new RegisterLoad(new SqlRegisters()));
+            case SQL_APPEND -> new WithKeys(new WithOrders(new SqlAppendLoad()));
+            case SQL_BANK -> new WithKeys(new WithOrders(new SqlBankLoad()));
+            case SQL_REGISTER -> new WithKeys(new WithOrders(new RegisterLoad(new SqlRegisters())));
         };
     }
 }

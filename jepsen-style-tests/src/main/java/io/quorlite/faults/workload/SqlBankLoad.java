@@ -30,9 +30,10 @@ final class SqlBankLoad implements Load {
     @Override
     public void step(Worker worker) throws InterruptedException {
         Random random = worker.random();
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(7)) {
             case 0 -> worker.sql().read(new WorkloadRequest.BankRead(), SqlBankLoad::balances);
             case 1 -> worker.sql().transact(new WorkloadRequest.BankRead(), SqlBankLoad::balancesOneByOne);
+            case 2 -> worker.sql().readAndRollBack(new WorkloadRequest.BankRead(), SqlBankLoad::balancesOneByOne);
             default -> {
                 int payer = random.nextInt(ACCOUNTS.size());
                 int payee = (payer + 1 + random.nextInt(ACCOUNTS.size() - 1)) % ACCOUNTS.size();

@@ -26,16 +26,19 @@ final class SqlRegisters implements RegisterLoad.Registers {
     }
 
     /**
-     * Executes an etcd request as SQL: a read in auto-commit mode, and anything else in a transaction. Returns null if
+     * Executes an etcd request as SQL: a read in auto-commit mode or in a transaction that rolls back, and anything else in a transaction. Returns null if
      * it did not succeed.
      */
     @Override
     public @Nullable Response call(Worker worker, StoreRequest request) throws InterruptedException {
         WorkloadRequest recorded = new WorkloadRequest.InSql(request);
         SqlClient.Work work = connection -> execute(connection, request);
-        return request instanceof StoreRequest.Range
-                ? worker.sql().read(recorded, work)
-                : worker.sql().transact(recorded, work);
+        if (!(request instanceof StoreRequest.Range)) {
+            return worker.sql().transact(recorded, work);
+        }
+        return worker.random().nextInt(3) == 0
+                ? worker.sql().readAndRollBack(recorded, work)
+                : worker.sql().read(recorded, work);
     }
 
     @Override

@@ -32,6 +32,11 @@ final class WithKeys implements Load {
     }
 
     @Override
+    public void operate(Worker worker, Watches watching) throws InterruptedException {
+        sql.operate(worker, watching);
+    }
+
+    @Override
     public void finalReads(Worker worker) throws InterruptedException {
         sql.finalReads(worker);
     }

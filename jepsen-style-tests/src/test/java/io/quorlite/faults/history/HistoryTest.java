@@ -39,6 +39,9 @@ class HistoryTest {
                 new WorkloadRequest.ListTxn(List.of(ListStep.append("x", 1), ListStep.read("x"))),
                 new WorkloadRequest.BankTransfer("a", "b", 3),
                 new WorkloadRequest.BankRead(),
+                new WorkloadRequest.OrderInsert("o"),
+                new WorkloadRequest.OrderProbe("o", WorkloadRequest.Probe.BATCH),
+                new WorkloadRequest.OrdersRead(),
                 new WorkloadRequest.InSql(new StoreRequest.Put("k", "v")),
                 new WorkloadRequest.LockAcquire("l", "me"),
                 new WorkloadRequest.LockExtend("l", "me"),
@@ -58,6 +61,10 @@ class HistoryTest {
                 new Response.SetElements(List.of("1", "2")),
                 new Response.ListTxnResult(List.of(ListStep.read("x", List.of(1L, 2L)))),
                 new Response.Balances(new TreeMap<>(java.util.Map.of("a", 3L, "b", -1L))),
+                new Response.OrderFound(3L),
+                new Response.OrderFound(null),
+                new Response.OrderMissing(),
+                new Response.Orders(new TreeMap<>(java.util.Map.of("o", 3L))),
                 new Response.LockHeld(1, 2_000),
                 new Response.Done());
         int process = recorder.newProcess();

@@ -15,6 +15,7 @@ import io.quorlite.faults.checkers.workloads.HashAgreementChecker;
 import io.quorlite.faults.checkers.workloads.LastReadsChecker;
 import io.quorlite.faults.checkers.workloads.LogScan;
 import io.quorlite.faults.checkers.workloads.MutualExclusionChecker;
+import io.quorlite.faults.checkers.workloads.OrdersChecker;
 import io.quorlite.faults.checkers.workloads.SetChecker;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.RecordedRange;
@@ -78,6 +79,7 @@ public final class CheckerSuite {
         }
         if (workload.isSql()) {
             checkers.add(new LastReadsChecker(settings.nodes()));
+            checkers.add(new OrdersChecker());
         }
         return new CheckerSuite(checkers);
     }

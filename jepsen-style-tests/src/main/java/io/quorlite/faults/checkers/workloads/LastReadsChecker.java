@@ -36,6 +36,7 @@ public final class LastReadsChecker implements Checker {
         long answered = history.operations().stream()
                 .filter(operation -> operation.isOk()
                         && operation.request() instanceof WorkloadRequest
+                        && !(operation.request() instanceof WorkloadRequest.OnOrders)
                         && operation.callNanos() >= end)
                 .map(operation -> operation.node())
                 .distinct()
