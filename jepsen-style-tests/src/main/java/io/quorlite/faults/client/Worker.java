@@ -8,6 +8,8 @@ import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.history.WorkloadRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ public final class Worker implements AutoCloseable {
     private int workloadProcess = -1;
     private final SqlClient sql = new SqlClient(this, "faults");
     private final SqlClient orders = new SqlClient(this, "orders");
-    private @Nullable Worker companion;
+    private final List<Worker> companions = new ArrayList<>();
 
     /** The clients of a cluster's nodes, by node index. */
     public interface Cluster {
@@ -114,12 +116,16 @@ public final class Worker implements AutoCloseable {
         return orders;
     }
 
-    /** Returns a second worker, for a call that must overlap one of this worker's. It is closed with this worker. */
+    /** Returns a second worker, always the same one, for a call that must overlap one of this worker's. */
     public Worker companion() {
-        if (companion == null) {
-            companion = new Worker(history, cluster, new Random(random.nextLong()), deadline);
-        }
-        return companion;
+        return companions.isEmpty() ? newCompanion() : companions.get(0);
+    }
+
+    /** Creates another worker, which is closed with this worker. */
+    public Worker newCompanion() {
+        Worker created = new Worker(history, cluster, new Random(random.nextLong()), deadline);
+        companions.add(created);
+        return created;
     }
 
     /** Returns the number of nodes. */
@@ -229,9 +235,7 @@ public final class Worker implements AutoCloseable {
     public void close() {
         sql.close();
         orders.close();
-        if (companion != null) {
-            companion.close();
-        }
+        companions.forEach(Worker::close);
     }
 
     private Result recordError(ErrorOutcome error) {

@@ -37,6 +37,11 @@ final class WithKeys implements Load {
     }
 
     @Override
+    public void settle(Worker worker, Watches watching) throws InterruptedException {
+        sql.settle(worker, watching);
+    }
+
+    @Override
     public void finalReads(Worker worker) throws InterruptedException {
         sql.finalReads(worker);
     }

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,14 @@ final class WithOrders implements Load {
     /** The longest pause between an insert and its commit. A probe queues for the write lock meanwhile. */
     private static final int PAUSE_MILLIS_MAX = 20;
 
+    /** The time without an acknowledged order after which the leader may have changed. It is the nodes' election timeout. */
+    private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Load sql;
     private final Unique unique = new Unique();
+    private final StandbyProbers standby = new StandbyProbers();
+    private final AtomicLong acknowledgedNanos = new AtomicLong();
+    private volatile String latest = ""; // the name of an order that was acknowledged recently
 
     WithOrders(Load sql) {
         this.sql = sql;
@@ -46,6 +53,11 @@ final class WithOrders implements Load {
         worker.orders()
                 .setUp(List.of("CREATE TABLE IF NOT EXISTS orders"
                         + " (id INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, probes INTEGER NOT NULL DEFAULT 0)"));
+        // Probe on the healthy cluster, which opens the standby connections.
+        standby.create(worker);
+        acknowledgedNanos.set(System.nanoTime() - GAP_NANOS);
+        commitOrder(worker, unique.value(), () -> {});
+        standby.await();
     }
 
     @Override
@@ -69,11 +81,9 @@ final class WithOrders implements Load {
         });
         Thread probing = new Thread(probe, "order-probe");
         probing.setDaemon(true);
-        worker.orders().transact(new WorkloadRequest.OrderInsert(name), connection -> {
-            Response inserted = insert(connection, name);
+        commitOrder(worker, name, () -> {
             probing.start();
             LockSupport.parkNanos(pauseNanos);
-            return inserted;
         });
         if (probing.getState() != Thread.State.NEW) {
             try {
@@ -85,21 +95,34 @@ final class WithOrders implements Load {
     }
 
     /**
-     * Commits an order, and then probes for it on every node, over connections that are already open. A paused leader that has been deposed thus finds a probe waiting
-     * when it resumes.
+     * Inserts an order and commits. After the first acknowledgement that follows a gap, all standby clients probe for the order. A paused leader that has been deposed
+     * thus finds several probes waiting when it resumes.
      */
+    private void commitOrder(Worker worker, String name, Runnable beforeCommit) throws InterruptedException {
+        Response acknowledged = worker.orders().transact(new WorkloadRequest.OrderInsert(name), connection -> {
+            Response inserted = insert(connection, name);
+            beforeCommit.run();
+            return inserted;
+        });
+        if (acknowledged != null) {
+            latest = name;
+            long nowNanos = System.nanoTime();
+            if (nowNanos - acknowledgedNanos.getAndSet(nowNanos) >= GAP_NANOS) {
+                standby.startAll(prober -> probe(prober, name, anyProbe(prober)));
+            }
+        }
+    }
+
+    /** Keeps the standby connections open, and commits an order even while all other workers wait for a paused node. */
     @Override
     public void operate(Worker worker, Watches watching) throws InterruptedException {
-        String name = unique.value();
-        if (worker.orders().transact(new WorkloadRequest.OrderInsert(name), connection -> insert(connection, name))
-                == null) {
-            return;
-        }
-        int home = worker.node();
-        for (int i = 1; i <= worker.nodes(); i++) {
-            worker.goTo((home + i) % worker.nodes());
-            probe(worker, name, anyProbe(worker));
-        }
+        commitOrder(worker, unique.value(), () -> {});
+        standby.startNext(prober -> probe(prober, latest, anyProbe(prober)));
+    }
+
+    @Override
+    public void settle(Worker worker, Watches watching) throws InterruptedException {
+        standby.await();
     }
 
     @Override
