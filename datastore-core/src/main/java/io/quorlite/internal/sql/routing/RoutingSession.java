@@ -1,6 +1,5 @@
 package io.quorlite.internal.sql.routing;
 
-import io.quorlite.internal.sql.statement.WritingQueries;
 import io.quorlite.internal.sql.session.ImportStatements;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Page;
@@ -110,8 +109,7 @@ final class RoutingSession implements Session {
 
     private static boolean isReading(Request request) {
         return request.transaction().readOnly()
-                || SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads)
-                        && !WritingQueries.isNamedIn(request.sql());
+                || SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.function.TimeFunction;
 import io.quorlite.internal.sql.statement.StatementTraits.Effect;
 import io.quorlite.internal.sql.statement.StatementTraits.Role;
 import io.quorlite.internal.sql.statement.StatementTraits.Rowid;
+import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -40,8 +41,9 @@ final class StatementClassifier {
 
     private static final Set<String> ROW_VERBS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
 
-    private static final String TRIGGERS_ON_STATISTICS = "SELECT EXISTS(SELECT 1 FROM (SELECT type, sql FROM main.sqlite_schema"
-            + " UNION ALL SELECT type, sql FROM sqlite_temp_schema) WHERE type = 'trigger' AND instr(lower(sql), 'sqlite_stat'))";
+    private static final String TRIGGERS_ON_STATISTICS =
+            "SELECT EXISTS(SELECT 1 FROM (SELECT type, sql FROM main.sqlite_schema"
+                    + " UNION ALL SELECT type, sql FROM sqlite_temp_schema) WHERE type = 'trigger' AND instr(lower(sql), 'sqlite_stat'))";
 
     private static final Map<String, String> REFUSED_FUNCTIONS = Map.of(
             "sqlite_attach", "ATTACH is not replicated; open the other database by its own JDBC URL",
@@ -264,7 +266,7 @@ final class StatementClassifier {
         addIf(effects, Effect.WRITES_VIRTUAL_TABLE, WritingQueries.optimizesIndex(program));
         addIf(effects, Effect.EDITS_STATISTICS, writes && mayEditStatistics(sql, program));
         if (!writes && !effects.isEmpty()) {
-            if (!WritingQueries.isNamedIn(sql)) { // a follower would not forward the query
+            if (!SqlText.namesOptimize(sql)) { // a follower would not forward the query
                 throw SqlFailure.refused("the query writes to the database through a view that uses optimize() or"
                         + " pragma_optimize, which is not supported; run the view's SELECT directly");
             }

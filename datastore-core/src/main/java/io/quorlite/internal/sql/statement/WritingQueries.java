@@ -1,46 +1,19 @@
 package io.quorlite.internal.sql.statement;
 
-import io.quorlite.jdbc.session.internal.SqlTokens;
+import io.quorlite.jdbc.session.internal.SqlText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 
 /**
  * Recognizes the queries that write, although their bytecode does not: those that call FTS3's and FTS4's {@code optimize()}, or read the table {@code pragma_optimize}. Both run
- * further statements internally.
+ * further statements internally. A follower recognizes them by name, with {@link SqlText#namesOptimize}.
  */
-public final class WritingQueries {
+final class WritingQueries {
     private static final String FUNCTION = "optimize";
     private static final String TABLE = "pragma_optimize";
 
     private WritingQueries() {}
-
-    /** Returns whether a statement names one of the two. A follower uses this to forward the statement without preparing it. */
-    public static boolean isNamedIn(String sql) {
-        if (!containsFunctionName(sql)) {
-            return false;
-        }
-        boolean afterFunction = false;
-        for (SqlTokens tokens = new SqlTokens(sql); tokens.next(); ) {
-            if (afterFunction && tokens.is('(') || tokens.name().equalsIgnoreCase(TABLE)) {
-                return true;
-            }
-            afterFunction = tokens.name().equalsIgnoreCase(FUNCTION);
-        }
-        return false;
-    }
-
-    /** Searches for the rare letter z first, because this runs for every query on a follower. */
-    private static boolean containsFunctionName(String sql) {
-        int offset = FUNCTION.indexOf('z');
-        for (int i = offset; i < sql.length(); i++) {
-            char letter = sql.charAt(i);
-            if ((letter == 'z' || letter == 'Z') && sql.regionMatches(true, i - offset, FUNCTION, 0, FUNCTION.length())) {
-                return true;
-            }
-        }
-        return false;
-    }
 
     /** Returns whether a statement may merge the segments of a full-text index. */
     static boolean optimizesIndex(StatementAnalysis program) {

@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
 public record SqlText(String sql, String verb, boolean returning) {
     private static final Set<String> READING = Set.of("SELECT", "VALUES", "EXPLAIN");
 
+    private static final String OPTIMIZE = "optimize";
+
     private static final SqlTextCache KNOWN = new SqlTextCache(SqlText::splitUncached);
 
     /** Matches the read-only pragmas that describe or check the schema. */
@@ -38,8 +40,36 @@ public record SqlText(String sql, String verb, boolean returning) {
      * writes.
      */
     public boolean onlyReads() {
-        return READING.contains(verb)
+        return READING.contains(verb) && !namesOptimize(sql)
                 || verb.equals("PRAGMA") && INTROSPECTION_PRAGMA.matcher(sql).find();
+    }
+
+    /** Returns whether a statement names FTS's {@code optimize()} or the table {@code pragma_optimize}, with which a query writes. */
+    public static boolean namesOptimize(String sql) {
+        if (!containsOptimize(sql)) {
+            return false;
+        }
+        boolean afterFunction = false;
+        for (SqlTokens tokens = new SqlTokens(sql); tokens.next(); ) {
+            if (afterFunction && tokens.is('(') || tokens.name().equalsIgnoreCase("pragma_" + OPTIMIZE)) {
+                return true;
+            }
+            afterFunction = tokens.name().equalsIgnoreCase(OPTIMIZE);
+        }
+        return false;
+    }
+
+    /** Searches for the rare letter z first, because this runs for every query on a follower. */
+    private static boolean containsOptimize(String sql) {
+        int offset = OPTIMIZE.indexOf('z');
+        for (int i = offset; i < sql.length(); i++) {
+            char letter = sql.charAt(i);
+            if ((letter == 'z' || letter == 'Z')
+                    && sql.regionMatches(true, i - offset, OPTIMIZE, 0, OPTIMIZE.length())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

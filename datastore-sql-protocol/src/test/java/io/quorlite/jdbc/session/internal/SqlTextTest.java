@@ -8,6 +8,15 @@ import org.junit.jupiter.api.Test;
 
 class SqlTextTest {
     @Test
+    void queryThatOptimizesIsNotReadOnly() {
+        assertThat(
+                        SqlText.split(
+                                "SELECT optimize(f) FROM f; SELECT * FROM pragma_optimize(2); SELECT optimize, 'optimize()' FROM t"))
+                .extracting(SqlText::onlyReads)
+                .containsExactly(false, false, true);
+    }
+
+    @Test
     void splitsAtSemicolonsOutsideQuotesAndComments() {
         assertThat(SqlText.split("select ';' ; select \"a;b\", [c;d], `e;f` -- ;\n; /* ; */ select 'it''s;' ;;"))
                 .extracting(SqlText::sql)
