@@ -101,7 +101,7 @@ class DatabaseForeignKeysTest {
         run(first, REBUILD, ORPHAN, "DELETE FROM c WHERE p = 7", "VACUUM", ORPHAN, "DELETE FROM c WHERE p = 7", ON);
         assertThat(rows(second, "SELECT * FROM c")).containsExactly("1");
         assertEnforces(second);
-        assertThat(failure(first, REBUILD).getMessage()).contains("PRAGMA quorlite_foreign_keys=OFF");
+        assertThat(failure(first, REBUILD).getMessage()).contains("PRAGMA quorlite_foreign_keys=OFF", "node-agent sql");
     }
 
     @Test

@@ -35,8 +35,9 @@ final class DropGuard {
     private static final String ADVICE =
             "Quorlite enforces foreign keys by default, unlike SQLite. To rebuild a table, run"
                     + " PRAGMA quorlite_foreign_keys=OFF before the transaction's first write, and"
-                    + " PRAGMA quorlite_foreign_keys=ON after the rebuild. That setting belongs to the database, and works with"
-                    + " every client; foreign_keys=off in a JDBC URL applies to one connection";
+                    + " PRAGMA quorlite_foreign_keys=ON after the rebuild. That setting belongs to the database, so"
+                    + " 'node-agent sql' can run the pragmas if your client rejects them, as libSQL's Python client does;"
+                    + " foreign_keys=off in a JDBC URL applies to one connection";
 
     private static final String RENAME_ADVICE = ". If the rebuild begins with a rename, as in Liquibase, also set"
             + " legacy_alter_table=true in the JDBC URL or run PRAGMA legacy_alter_table=ON, so that other tables keep"
