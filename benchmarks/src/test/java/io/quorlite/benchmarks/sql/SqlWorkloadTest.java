@@ -16,7 +16,8 @@ class SqlWorkloadTest {
                         .matches(goal -> workload.others().stream()
                                 .anyMatch(other -> goal.text().endsWith(other.title()))));
         assertThat(SqlWorkload.all())
-                .map(workload -> workload.name() + ": " + workload.goals().get(0).text())
+                .map(workload ->
+                        workload.name() + ": " + workload.goals().get(0).text())
                 .filteredOn(goal -> !goal.contains("80 % of"))
                 .containsExactly(
                         "insert, 1 writer at the leader: ≥ 2.0 × dqlite",

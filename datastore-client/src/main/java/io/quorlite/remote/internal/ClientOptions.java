@@ -1,16 +1,16 @@
 package io.quorlite.remote.internal;
 
-import java.io.IOException;
-import java.security.GeneralSecurityException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import java.io.File;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,9 +137,8 @@ record ClientOptions(
         try {
             TrustManager[] trust = caFile == null ? null : PemFiles.trust(caFile.toPath());
             reading = "cert and key";
-            KeyManager[] identity = certificate == null || key == null
-                    ? null
-                    : PemFiles.identity(certificate.toPath(), key.toPath());
+            KeyManager[] identity =
+                    certificate == null || key == null ? null : PemFiles.identity(certificate.toPath(), key.toPath());
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(identity, trust, null);
             return context;

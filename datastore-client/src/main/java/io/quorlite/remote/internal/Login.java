@@ -3,13 +3,13 @@ package io.quorlite.remote.internal;
 import io.quorlite.remote.internal.wire.GrpcConnection;
 import io.quorlite.remote.internal.wire.GrpcStatus;
 import io.quorlite.remote.internal.wire.ResponseListener;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A user name and password, which etcd's {@code Authenticate} RPC exchanges for a token. The request and response are
@@ -53,7 +53,8 @@ record Login(String name, String password) {
         });
         byte[] request = encode();
         ByteBuffer message = ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES + request.length);
-        connection.send(GrpcConnection.putPrefix(message, request.length).put(request).flip());
+        connection.send(
+                GrpcConnection.putPrefix(message, request.length).put(request).flip());
         connection.halfClose();
         connection.await(outcome, timeoutNanos);
         return outcome.join();
@@ -85,41 +86,41 @@ record Login(String name, String password) {
         }
     }
 
-        private static String token(ByteBuffer message) {
-            String token = "";
-            while (message.hasRemaining()) {
-                int tag = varint(message);
-                switch (tag & 7) {
-                    case VARINT -> varint(message);
-                    case EIGHT_BYTES -> message.getLong();
-                    case FOUR_BYTES -> message.getInt();
-                    case LENGTH_AND_BYTES -> {
-                        ByteBuffer bytes = next(message, varint(message));
-                        if (tag >>> 3 == TOKEN) {
-                            token = StandardCharsets.UTF_8.decode(bytes).toString();
-                        }
+    private static String token(ByteBuffer message) {
+        String token = "";
+        while (message.hasRemaining()) {
+            int tag = varint(message);
+            switch (tag & 7) {
+                case VARINT -> varint(message);
+                case EIGHT_BYTES -> message.getLong();
+                case FOUR_BYTES -> message.getInt();
+                case LENGTH_AND_BYTES -> {
+                    ByteBuffer bytes = next(message, varint(message));
+                    if (tag >>> 3 == TOKEN) {
+                        token = StandardCharsets.UTF_8.decode(bytes).toString();
                     }
-                    default -> throw new IllegalArgumentException("unsupported protobuf wire type in field tag " + tag);
                 }
-            }
-            return token;
-        }
-
-        private static ByteBuffer next(ByteBuffer message, int length) {
-            ByteBuffer bytes = message.slice().limit(length);
-            message.position(message.position() + length);
-            return bytes;
-        }
-
-        /** Reads a varint and returns its lowest 32 bits, which is enough for tags and lengths. */
-        private static int varint(ByteBuffer message) {
-            int value = 0;
-            for (int shift = 0; ; shift += 7) {
-                byte next = message.get();
-                value |= shift < Integer.SIZE ? (next & 0x7f) << shift : 0;
-                if (next >= 0) {
-                    return value;
-                }
+                default -> throw new IllegalArgumentException("unsupported protobuf wire type in field tag " + tag);
             }
         }
+        return token;
+    }
+
+    private static ByteBuffer next(ByteBuffer message, int length) {
+        ByteBuffer bytes = message.slice().limit(length);
+        message.position(message.position() + length);
+        return bytes;
+    }
+
+    /** Reads a varint and returns its lowest 32 bits, which is enough for tags and lengths. */
+    private static int varint(ByteBuffer message) {
+        int value = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = message.get();
+            value |= shift < Integer.SIZE ? (next & 0x7f) << shift : 0;
+            if (next >= 0) {
+                return value;
+            }
+        }
+    }
 }

@@ -52,7 +52,8 @@ final class PemFiles {
         List<Certificate> chain = certificates(chainFile);
         char[] noPassword = {};
         KeyStore store = emptyStore();
-        store.setKeyEntry("key", key(keyFile, chain.get(0).getPublicKey()), noPassword, chain.toArray(Certificate[]::new));
+        store.setKeyEntry(
+                "key", key(keyFile, chain.get(0).getPublicKey()), noPassword, chain.toArray(Certificate[]::new));
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, noPassword);
         return factory.getKeyManagers();
@@ -74,7 +75,8 @@ final class PemFiles {
     }
 
     private static PrivateKey key(Path file, PublicKey publicKey) throws IOException, GeneralSecurityException {
-        MatchResult block = blocks(file, "(RSA |EC )?PRIVATE KEY", "unencrypted private key").get(0);
+        MatchResult block = blocks(file, "(RSA |EC )?PRIVATE KEY", "unencrypted private key")
+                .get(0);
         byte[] pkcs8 = block.group(1).equals("PRIVATE KEY") ? content(block) : toPkcs8(content(block), publicKey);
         return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
     }

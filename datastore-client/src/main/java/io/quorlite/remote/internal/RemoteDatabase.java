@@ -1,19 +1,19 @@
 package io.quorlite.remote.internal;
 
-import io.quorlite.remote.internal.wire.GrpcConnection;
-import io.quorlite.remote.internal.wire.GrpcStatus;
-import java.io.IOException;
-import java.net.SocketTimeoutException;
-import java.util.HashMap;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
 import io.quorlite.jdbc.session.internal.remote.RemoteSession;
+import io.quorlite.remote.internal.wire.GrpcConnection;
+import io.quorlite.remote.internal.wire.GrpcStatus;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -83,7 +83,8 @@ public final class RemoteDatabase implements SessionSource {
             HostAndPort address = HostAndPort.parse(text);
             options.requireSafe(address);
             members.add(new Member(
-                    address.toString(), millis -> GrpcConnection.open(address.host(), address.port(), options.tls(), millis)));
+                    address.toString(),
+                    millis -> GrpcConnection.open(address.host(), address.port(), options.tls(), millis)));
         }
         return new RemoteDatabase(url, database, members, options);
     }

@@ -2,13 +2,13 @@ package io.quorlite.remote.internal;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.quorlite.jdbc.session.internal.grpc.SessionFrame;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;

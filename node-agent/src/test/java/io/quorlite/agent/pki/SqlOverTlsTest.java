@@ -3,13 +3,6 @@ package io.quorlite.agent.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.testing.Full;
-import io.quorlite.tls.CertificateCheck;
-import java.sql.PreparedStatement;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.Random;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import io.quorlite.auth.AuthChange;
 import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Accounts;
@@ -19,20 +12,27 @@ import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.TokenSettings;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
+import io.quorlite.tls.CertificateCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,7 +126,9 @@ class SqlOverTlsTest {
     void acceptsKeyInOpenSslFormatAndTransfersLargeValues() throws Exception {
         Credentials client = pki.client();
         String url = as(client);
-        byte[] key = PrivateKeyInfo.getInstance(client.key().getEncoded()).getPrivateKey().getOctets();
+        byte[] key = PrivateKeyInfo.getInstance(client.key().getEncoded())
+                .getPrivateKey()
+                .getOctets();
         Files.writeString(
                 folder.resolve("own.key"),
                 "-----BEGIN EC PRIVATE KEY-----\n%s\n-----END EC PRIVATE KEY-----\n"
@@ -149,7 +151,8 @@ class SqlOverTlsTest {
         EtcdServer misnamed = listen("127.0.0.7");
         String url = as(pki.client());
         try {
-            assertThat(refused(url.replace("127.0.0.1:" + server.port(), "127.0.0.7:" + misnamed.port())).getMessage())
+            assertThat(refused(url.replace("127.0.0.1:" + server.port(), "127.0.0.7:" + misnamed.port()))
+                            .getMessage())
                     .contains("No subject alternative names matching IP address 127.0.0.7");
         } finally {
             misnamed.stop();

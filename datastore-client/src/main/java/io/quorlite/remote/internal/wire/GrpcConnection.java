@@ -52,7 +52,8 @@ public final class GrpcConnection implements AutoCloseable {
     private final ByteStream stream;
     private final Http2Codec codec = new Http2Codec();
     private final ByteBuffer in; // ready to be written to
-    private final ByteBuffer out = ByteBuffer.allocate(2 * Http2Codec.FRAME_BYTES_MAX).flip();
+    private final ByteBuffer out =
+            ByteBuffer.allocate(2 * Http2Codec.FRAME_BYTES_MAX).flip();
     private @Nullable GrpcStatus closed;
     private int idleSeconds;
     private volatile long readNanos = System.nanoTime();

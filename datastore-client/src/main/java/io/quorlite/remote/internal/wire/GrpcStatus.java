@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param description the server's message, or a description of the I/O error; may be empty
  * @param cause the I/O error that ended the call; null if the server or the caller ended it
  */
-public record GrpcStatus(Code code, String description, @Nullable IOException cause) {
+public record GrpcStatus(
+        Code code, String description, @Nullable IOException cause) {
     /** gRPC's status codes, in the order of their numbers. */
     public enum Code {
         OK,
@@ -60,15 +61,14 @@ public record GrpcStatus(Code code, String description, @Nullable IOException ca
                     percentDecoded(headers.getOrDefault("grpc-message", "")));
         }
         String http = headers.getOrDefault(Hpack.STATUS, "200");
-        Code code =
-                switch (http) {
-                    case "400" -> Code.INTERNAL;
-                    case "401" -> Code.UNAUTHENTICATED;
-                    case "403" -> Code.PERMISSION_DENIED;
-                    case "404" -> Code.UNIMPLEMENTED;
-                    case "429", "502", "503", "504" -> Code.UNAVAILABLE;
-                    default -> Code.UNKNOWN;
-                };
+        Code code = switch (http) {
+            case "400" -> Code.INTERNAL;
+            case "401" -> Code.UNAUTHENTICATED;
+            case "403" -> Code.PERMISSION_DENIED;
+            case "404" -> Code.UNIMPLEMENTED;
+            case "429", "502", "503", "504" -> Code.UNAVAILABLE;
+            default -> Code.UNKNOWN;
+        };
         return new GrpcStatus(code, "the response has the HTTP status " + http + " and no gRPC status");
     }
 

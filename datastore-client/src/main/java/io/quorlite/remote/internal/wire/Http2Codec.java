@@ -68,7 +68,9 @@ final class Http2Codec {
         final ResponseListener listener;
         final Queue<ByteBuffer> unsent = new ArrayDeque<>();
         final ByteBuffer prefix = ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES);
+
         @Nullable ByteBuffer message;
+
         long sendWindow;
         int unacknowledgedBytes;
         boolean accepted;
@@ -367,7 +369,8 @@ final class Http2Codec {
                 return;
             }
             if (open.prefix.get(0) != 0) {
-                throw new ProtocolException("the server sent a compressed gRPC message, which the driver did not offer");
+                throw new ProtocolException(
+                        "the server sent a compressed gRPC message, which the driver did not offer");
             }
             long length = Integer.toUnsignedLong(open.prefix.clear().getInt(1));
             if (length > MESSAGE_BYTES_MAX) {

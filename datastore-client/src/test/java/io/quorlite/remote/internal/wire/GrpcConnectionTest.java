@@ -95,7 +95,9 @@ class GrpcConnectionTest implements ResponseListener {
             for (int i = 0; i < 2; i++) {
                 response = new CompletableFuture<>();
                 ByteBuffer request = ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES + message.length);
-                connection.send(GrpcConnection.putPrefix(request, message.length).put(message).flip());
+                connection.send(GrpcConnection.putPrefix(request, message.length)
+                        .put(message)
+                        .flip());
                 connection.await(response, Long.MAX_VALUE);
                 assertThat(ByteBuffer.wrap(response.get())).isEqualTo(ByteBuffer.wrap(message));
             }
@@ -164,10 +166,12 @@ class GrpcConnectionTest implements ResponseListener {
             CompletableFuture<List<String>> lines = respond(proxy, "HTTP/1.1 200 OK\r\nVia: proxy\r\n\r\n");
             call("localhost", port).close();
             assertThat(lines.get())
-                    .startsWith("CONNECT localhost:" + port + " HTTP/1.1", "Host: localhost:" + port, "", "PRI * HTTP/2.0");
+                    .startsWith(
+                            "CONNECT localhost:" + port + " HTTP/1.1", "Host: localhost:" + port, "", "PRI * HTTP/2.0");
 
             var unused = respond(proxy, "HTTP/1.1 407 Proxy Authentication Required\r\n\r\n");
-            assertThatThrownBy(() -> call("localhost", port)).hasMessageContaining("rejected the connection: HTTP/1.1 407");
+            assertThatThrownBy(() -> call("localhost", port))
+                    .hasMessageContaining("rejected the connection: HTTP/1.1 407");
         } finally {
             ProxySelector.setDefault(before);
         }

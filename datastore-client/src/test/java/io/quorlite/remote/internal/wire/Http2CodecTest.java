@@ -170,7 +170,12 @@ class Http2CodecTest {
             String value = next + "e".repeat(200); // Netty uses the Huffman code only if it saves bytes
             ByteBuf block = Unpooled.buffer();
             encoder.encodeHeaders(
-                    1, new DefaultHttp2Headers(false).status("502").add("server", "x").add("name", value), block);
+                    1,
+                    new DefaultHttp2Headers(false)
+                            .status("502")
+                            .add("server", "x")
+                            .add("name", value),
+                    block);
 
             assertThat(Hpack.decode(block.nioBuffer())).isEqualTo(Map.of(":status", "502", "name", value));
         }
@@ -182,6 +187,7 @@ class Http2CodecTest {
         String token = "t".repeat(length);
         ByteBuf block = Unpooled.wrappedBuffer(Hpack.encode(Map.of("token", token)));
 
-        assertThat(new DefaultHttp2HeadersDecoder().decodeHeaders(1, block).get("token")).hasToString(token);
+        assertThat(new DefaultHttp2HeadersDecoder().decodeHeaders(1, block).get("token"))
+                .hasToString(token);
     }
 }

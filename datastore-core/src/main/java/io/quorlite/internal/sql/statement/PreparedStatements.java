@@ -1,8 +1,8 @@
 package io.quorlite.internal.sql.statement;
 
-import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.ChangeCounter;
+import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.function.CollationGuard;

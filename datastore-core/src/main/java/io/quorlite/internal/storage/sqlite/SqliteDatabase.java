@@ -1,6 +1,5 @@
 package io.quorlite.internal.storage.sqlite;
 
-import org.sqlite.SQLiteOpenMode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,6 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteOpenMode;
 
 /**
  * A database file and its connections: one writer, a fixed pool of readers, and more readers on demand for long reads.

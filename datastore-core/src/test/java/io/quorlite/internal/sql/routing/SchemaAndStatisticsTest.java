@@ -71,7 +71,8 @@ class SchemaAndStatisticsTest {
     void createTables() throws Exception {
         String name = "test" + ++count;
         leader = cluster.member(cluster.leader()).databases().dataSource(name).getConnection();
-        follower = cluster.member(cluster.follower()).databases().dataSource(name).getConnection();
+        follower =
+                cluster.member(cluster.follower()).databases().dataSource(name).getConnection();
         url = "jdbc:sqlite:" + temp.resolve(name + ".db");
         sqlite = DriverManager.getConnection(url);
         change(

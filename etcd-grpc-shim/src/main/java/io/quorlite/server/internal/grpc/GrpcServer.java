@@ -1,7 +1,5 @@
 package io.quorlite.server.internal.grpc;
 
-import io.quorlite.server.internal.loop.DedicatedLoops;
-import io.quorlite.server.internal.metrics.Descriptors;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -20,6 +18,8 @@ import io.quorlite.server.internal.http.HttpPaths;
 import io.quorlite.server.internal.http.HttpReply;
 import io.quorlite.server.internal.http.HttpServerContext;
 import io.quorlite.server.internal.http.ServiceFamily;
+import io.quorlite.server.internal.loop.DedicatedLoops;
+import io.quorlite.server.internal.metrics.Descriptors;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -74,7 +74,9 @@ public final class GrpcServer {
         this.meter = new ResponseMeter(config.clients().streamsMax());
         this.loops = loops;
         this.dedicated = new DedicatedLoops(
-                DedicatedLoops.limit(Descriptors.ofThisProcess(), config.clients().connectionsMax()), loops.workers());
+                DedicatedLoops.limit(
+                        Descriptors.ofThisProcess(), config.clients().connectionsMax()),
+                loops.workers());
         families.forEach(this::add);
         this.http = http(HttpPaths.of(families), new HttpMethods(families, services));
         // TCP, Unix sockets, SQL and probes have separate quotas, so that local tools and health checks can connect

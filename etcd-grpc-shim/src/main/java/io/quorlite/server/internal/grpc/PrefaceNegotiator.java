@@ -1,7 +1,5 @@
 package io.quorlite.server.internal.grpc;
 
-import io.quorlite.server.internal.loop.DedicatedLoops;
-import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
@@ -17,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
 import io.quorlite.server.internal.flow.MetadataMemoryHandler;
@@ -24,6 +23,7 @@ import io.quorlite.server.internal.flow.ResponseProgressHandler;
 import io.quorlite.server.internal.grpc.ClientListener.Protocol;
 import io.quorlite.server.internal.http.HttpBodyAggregator;
 import io.quorlite.server.internal.http.HttpServerContext;
+import io.quorlite.server.internal.loop.DedicatedLoops;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;

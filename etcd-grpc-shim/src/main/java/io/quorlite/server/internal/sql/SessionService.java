@@ -1,17 +1,17 @@
 package io.quorlite.server.internal.sql;
 
-import io.quorlite.server.internal.loop.DedicatedLoop;
-import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.quorlite.jdbc.session.internal.SessionStream;
 import io.quorlite.jdbc.session.internal.grpc.MemberRole;
 import io.quorlite.jdbc.session.internal.grpc.SessionFrame;
 import io.quorlite.jdbc.session.internal.remote.HostedClient;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import io.quorlite.server.internal.flow.ClientConnection;
+import io.quorlite.server.internal.loop.DedicatedLoop;
 import java.io.ByteArrayOutputStream;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

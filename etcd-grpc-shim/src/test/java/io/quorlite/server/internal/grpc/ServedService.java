@@ -1,12 +1,11 @@
 package io.quorlite.server.internal.grpc;
 
-import io.quorlite.server.internal.loop.DedicatedLoops;
-import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.server.internal.http.CorsPolicy;
@@ -14,6 +13,7 @@ import io.quorlite.server.internal.http.HttpMethods;
 import io.quorlite.server.internal.http.HttpPaths;
 import io.quorlite.server.internal.http.HttpServerContext;
 import io.quorlite.server.internal.http.ServiceFamily;
+import io.quorlite.server.internal.loop.DedicatedLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,7 +55,8 @@ public final class ServedService implements AutoCloseable {
                                 new ResponseMemoryLimiter(Long.MAX_VALUE),
                                 new CallCounts(),
                                 1 << 20),
-                        ClientListener.of(List.of(address), null).get(0), dedicated))
+                        ClientListener.of(List.of(address), null).get(0),
+                        dedicated))
                 .directExecutor()
                 .addService(ServerInterceptors.intercept(MalformedRequests.wrap(service), gate.interceptor(noLeader)))
                 .build()

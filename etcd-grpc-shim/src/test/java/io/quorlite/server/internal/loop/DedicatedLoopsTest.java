@@ -174,7 +174,8 @@ class DedicatedLoopsTest {
         Thread own = loopThread(session);
         session.giveUpAfter(200);
 
-        SessionException late = catchThrowableOfType(SessionException.class, () -> session.execute(Request.of(ENDLESS)));
+        SessionException late =
+                catchThrowableOfType(SessionException.class, () -> session.execute(Request.of(ENDLESS)));
 
         assertThat(late).hasMessageContaining("timed out");
         own.join();
@@ -203,8 +204,8 @@ class DedicatedLoopsTest {
             own.join();
             TimeUnit.MILLISECONDS.sleep(5); // the driver checks the socket only after an idle millisecond
 
-            SessionException failure =
-                    catchThrowableOfType(SessionException.class, () -> session.execute(Request.of("CREATE TABLE t(a)")));
+            SessionException failure = catchThrowableOfType(
+                    SessionException.class, () -> session.execute(Request.of("CREATE TABLE t(a)")));
 
             assertThat(failure.sqlState()).isEqualTo("08001");
         }
@@ -222,7 +223,8 @@ class DedicatedLoopsTest {
 
     @Test
     void loopsUseOnlySpareDescriptors() {
-        assertThat(DedicatedLoops.limit(new Descriptors(Long.MAX_VALUE, 0), 8_000)).isEqualTo(DedicatedLoops.LOOPS_MAX);
+        assertThat(DedicatedLoops.limit(new Descriptors(Long.MAX_VALUE, 0), 8_000))
+                .isEqualTo(DedicatedLoops.LOOPS_MAX);
         assertThat(DedicatedLoops.limit(new Descriptors(8_386, 100), 8_000)).isEqualTo(10);
         assertThat(DedicatedLoops.limit(new Descriptors(1_024, 100), 774)).isZero();
     }

@@ -1,7 +1,7 @@
 package io.quorlite.jdbc.session.internal.grpc;
 
-import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.Metadata;
+import io.quorlite.jdbc.session.internal.SessionStream;
 
 /**
  * The Raft role that a member reports in the response headers of an SQL session's stream. The role may be out of date,

@@ -1,10 +1,10 @@
 package io.quorlite.jdbc.session.internal.grpc;
 
-import io.quorlite.jdbc.session.internal.SessionStream;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorlite.jdbc.session.internal.SessionStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

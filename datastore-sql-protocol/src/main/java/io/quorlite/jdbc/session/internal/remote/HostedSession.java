@@ -1,6 +1,5 @@
 package io.quorlite.jdbc.session.internal.remote;
 
-import java.util.concurrent.Executor;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
@@ -14,6 +13,7 @@ import io.quorlite.jdbc.session.internal.remote.SessionCall.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The client's transport to a {@link SessionHost}, the server for remote SQL sessions. It delivers each message at most
