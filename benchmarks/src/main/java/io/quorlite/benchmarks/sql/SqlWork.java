@@ -55,6 +55,15 @@ interface SqlWork {
         client.commit();
     }
 
+    /** Runs three statements like {@link #transfer}, but the second is a query. Such a transaction cannot follow others in a commit group. */
+    static void queryAfterWrite(BenchmarkConnection client, long number) throws SQLException {
+        client.begin();
+        client.update("UPDATE account SET balance = balance - 1 WHERE id = ?", account(number));
+        read(client, number);
+        insert(client, number);
+        client.commit();
+    }
+
     /** Runs a read-modify-write transaction in which the client computes the new value. */
     static void interactive(BenchmarkConnection client, long number) throws SQLException {
         client.begin();

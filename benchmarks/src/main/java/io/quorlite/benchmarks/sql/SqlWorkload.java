@@ -41,6 +41,7 @@ record SqlWorkload(
                 network("three statements, 1 writer at a follower", 1, FOLLOWER, BOTH, keeps(0.91), SqlWork::transfer),
                 network("three statements, 16 writers", 16, ALL, BOTH, keeps(7.16), SqlWork::transfer),
                 network("three statements, 128 writers", 128, ALL, BOTH, keeps(11.58), SqlWork::transfer),
+                network("query after a write, 16 writers", 16, ALL, BOTH, times(1), SqlWork::queryAfterWrite),
                 network("interactive transaction, 16 clients", 16, ALL, BOTH, keeps(2.37), SqlWork::interactive),
                 network("point read, 1 client", 1, LEADER, remote, keeps(0.21), SqlWork::read),
                 network("point read, 16 clients", 16, ALL, remote, keeps(0.31), SqlWork::read),

@@ -21,6 +21,7 @@ class SqlWorkloadTest {
                 .filteredOn(goal -> !goal.contains("80 % of"))
                 .containsExactly(
                         "insert, 1 writer at the leader: ≥ 2.0 × dqlite",
+                        "query after a write, 16 writers: ≥ 1.0 × dqlite",
                         "point read, stale, 1 client: ≥ 0.80 × dqlite",
                         "scan of 1,000 rows, 1 client: ≥ 0.60 × dqlite");
     }
