@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -208,11 +209,11 @@ abstract class LeaderTestBase {
     }
 
     /** Advances the clock in steps of {@code nanos} until a call has given up. */
-    void expire(Future<?> call, long nanos) throws InterruptedException {
-        while (!call.isDone()) {
+    void expire(Future<?> call, long nanos) {
+        await("the call to give up", () -> {
             clock.addAndGet(nanos);
-            Thread.sleep(10);
-        }
+            return call.isDone();
+        });
     }
 
     /** Starts a call and waits until the call is queued for the write lock. */

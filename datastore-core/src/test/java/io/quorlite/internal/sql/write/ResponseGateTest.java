@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -126,18 +127,16 @@ class ResponseGateTest extends LeaderTestBase {
         Future<String> updated = queued(() -> response(updater, "UPDATE t SET b = 'y' WHERE b = 'x'"));
         commit(before);
         assertThat(updated.get()).isEqualTo("1 changed");
-        clock.addAndGet(evicted ? WriteQueue.GROUP_IDLE_NANOS : 0);
-        while (evicted && log.isEmpty()) {
-            Thread.sleep(1);
+        if (evicted) {
+            clock.addAndGet(WriteQueue.GROUP_IDLE_NANOS);
+            await("the proposal of the group", () -> !log.isEmpty());
         }
         Future<?> rolledBack = clients.submit(() -> {
             transactions.rollback(updater);
             return null;
         });
         Proposed group = log.take();
-        while (!scheduler.locked(updater::awaitsOutcome)) {
-            Thread.sleep(1);
-        }
+        await("the rollback to wait for the group", () -> scheduler.locked(updater::awaitsOutcome));
 
         if (lost) {
             group.lost().run();

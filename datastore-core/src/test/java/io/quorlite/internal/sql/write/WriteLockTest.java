@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -147,9 +148,7 @@ class WriteLockTest extends LeaderTestBase {
         Future<?> last = queued(() -> autoCommit("INSERT INTO t(b) VALUES ('last')"));
         cancelled(cancelled, first);
         interrupted.cancel(true);
-        while (scheduler.waiting() > 1) {
-            Thread.sleep(1);
-        }
+        await("the interrupted call to leave the queue", () -> scheduler.waiting() == 1);
 
         clock.addAndGet(WriteQueue.IDLE_NANOS);
 
