@@ -42,7 +42,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private enum Mode {
         /** The client is waiting for the results. */
         FIRST_RUN,
-        /** The transaction was preempted, and its results are compared with those that the client has. */
+        /** The transaction joins the group after earlier statements, whose results are compared with the client's. */
         VALIDATION,
         /** SQLite rolled back the commit group, and the transaction's effects are restored. These statements cannot be cancelled. */
         RESTORATION

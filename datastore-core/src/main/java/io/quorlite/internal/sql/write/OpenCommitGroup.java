@@ -155,7 +155,7 @@ public final class OpenCommitGroup {
         boolean enforces = !foreignKeysOff && !(transcript.guardsDrops() && writer.isDatabaseForeignKeysOff());
         if (enforces != enforcesForeignKeys) {
             if (!finished.isEmpty()) {
-                throw new SqlFailure(SqlFailure.Kind.NEW_GROUP, "the commit group has another foreign key setting");
+                throw SqlFailure.newGroup();
             }
             restart(enforces);
         }
