@@ -57,6 +57,7 @@ import io.quorlite.sofajraft.entity.PeerId;
 import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
 import io.quorlite.sofajraft.util.timer.Timer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -156,13 +157,14 @@ final class RaftMember {
         this.changes = new MemberChanges(engine, leadership, membership, progress, memberWorker);
         this.proposals = new Proposals(node, leadership, transport, config);
         this.leaderRequests = new LeaderRequests(replica, leadership, transport, config.forwardTimeout());
+        Duration barrierTimeout = config.electionTimeout().multipliedBy(2);
         this.barriers = new ReadBarriers(
-                engine,
+                new LeaderRounds(engine, leadership, changes::inProgress, timer, barrierTimeout),
+                engine.pairs(),
                 leadership,
+                votes::getTerm,
                 transport,
-                changes::inProgress,
-                timer,
-                config.electionTimeout().multipliedBy(2));
+                barrierTimeout);
         this.transfers = new LeadershipTransfers(
                 node, leadership, membership, progress, selfId, timer, config.electionTimeout());
         this.snapshotSender = new SnapshotSender(
@@ -277,7 +279,7 @@ final class RaftMember {
 
     private void listen(PeerTransport peers) throws IOException {
         peers.handle(PeerKinds.PROPOSE, (from, request, reply) -> proposals.proposeFor(request, reply));
-        peers.handle(PeerKinds.BARRIER, (from, question, reply) -> barriers.handleReadIndexRequest(question, reply));
+        peers.handle(PeerKinds.BARRIER, barriers::handleReadIndexRequest);
         peers.handle(PeerKinds.LEADER_REQUEST, (from, question, reply) -> leaderRequests.handle(question, reply));
         peers.handle(PeerKinds.ANNOUNCE_ADDRESS, this::announced, timer);
         peers.addListener(announcingListener(peers));

@@ -1,7 +1,6 @@
 package io.quorlite.internal.raft;
 
-import io.quorlite.internal.raft.jraft.EngineNode;
-import io.quorlite.internal.raft.state.AppliedClosure;
+import io.quorlite.internal.raft.jraft.PairQuorums;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.PeerKinds;
@@ -9,54 +8,59 @@ import io.quorlite.internal.raft.transport.PeerReply;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationException.Kind;
-import io.quorlite.sofajraft.Status;
-import io.quorlite.sofajraft.entity.Task;
-import io.quorlite.sofajraft.error.RaftError;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements ReadIndex (Raft dissertation, section 6.4) with SOFAJRaft's heartbeat rounds. One round is in flight at a
- * time, shared by all reads that were waiting when it began. Thread-safe.
+ * Implements ReadIndex (Raft dissertation, section 6.4). The leader runs {@link LeaderRounds}, and a follower requests
+ * the read index from the leader. Either has one round or request in flight at a time, shared by all reads that were
+ * waiting when it began. Thread-safe.
  *
- * <p>This class adds two safeguards to SOFAJRaft. First, no round starts before the leader has applied its first entry
- * of the term; SOFAJRaft omits that check in a single-node cluster. Second, during a membership change the leader
- * commits an empty entry instead of running a round. The commit needs majorities of both the old and the new
- * configuration, whereas SOFAJRaft's round would contact only the new one.
+ * <p>A follower's request can carry a <em>proof</em>: the follower's durable term, read after the reads arrived. If
+ * that follower and the leader are a quorum, the proof replaces the leader's round (ADR 0020).
  *
- * <p>A follower sends its current term to the leader and requests the read index. It too has one request in flight at a
- * time, shared by the waiting reads.
+ * <pre>
+ * request   8 bytes  the leader's term, as the follower knows it
+ *           8 bytes  optional: the proof
+ * response  8 bytes  the read index
+ *           1 byte   optional: the leader accepts a proof. Release 0.3 ignores the byte, and rejects a proof.
+ * </pre>
  */
 final class ReadBarriers {
-    private static final int RETRY_MILLIS = 5;
+    private static final byte ACCEPTS_PROOF = 1;
 
-    private final EngineNode engine;
+    private final PairQuorums pairs;
     private final Leadership leadership;
+    private final LongSupplier durableTerm;
     private final @Nullable PeerTransport transport;
-    private final BooleanSupplier membersChanging;
-    private final ScheduledExecutorService timer;
     private final Duration timeout;
-    private final RequestCoalescer<Long> leaderRounds = new RequestCoalescer<>(this::leaderRound);
+    private final RequestCoalescer<Long> leaderRounds;
     private final RequestCoalescer<Long> followerRounds = new RequestCoalescer<>(this::followerRound);
 
+    /** The last term whose leader accepts a proof. A leader cannot change its binary within its term. */
+    private volatile long termAcceptingProof;
+
+    /**
+     * Creates the read barriers of one member.
+     *
+     * @param durableTerm returns the term in the vote file, which a member stores before it votes or follows a leader
+     */
     ReadBarriers(
-            EngineNode engine,
+            LeaderRounds rounds,
+            PairQuorums pairs,
             Leadership leadership,
+            LongSupplier durableTerm,
             @Nullable PeerTransport transport,
-            BooleanSupplier membersChanging,
-            ScheduledExecutorService timer,
             Duration timeout) {
-        this.engine = engine;
+        this.leaderRounds = new RequestCoalescer<>(rounds::start);
+        this.pairs = pairs;
         this.leadership = leadership;
+        this.durableTerm = durableTerm;
         this.transport = transport;
-        this.membersChanging = membersChanging;
-        this.timer = timer;
         this.timeout = timeout;
     }
 
@@ -64,25 +68,36 @@ final class ReadBarriers {
         return leadership.view().leading() ? leaderRounds.join() : followerRounds.join();
     }
 
-    /**
-     * Handles another member's ReadIndex request, which consists of an 8-byte term. Runs on the event loop and does not
-     * block.
-     */
-    void handleReadIndexRequest(byte[] request, PeerReply reply) {
-        if (request.length != Long.BYTES) {
+    /** Handles the ReadIndex request of the member {@code from}. Runs on the event loop and does not block. */
+    void handleReadIndexRequest(long from, byte[] request, PeerReply reply) {
+        if (request.length != Long.BYTES && request.length != 2 * Long.BYTES) {
             reply.fail("malformed ReadIndex request of " + request.length + " bytes");
             return;
         }
-        long term = ByteBuffer.wrap(request).getLong();
+        ByteBuffer fields = ByteBuffer.wrap(request);
+        long term = fields.getLong();
         Leadership.View view = leadership.view();
         if (!view.leading() || view.term() != term) {
             reply.send(
                     PeerResponse.failed(new ReplicationException(Kind.NOT_LEADER, "not the leader of term " + term)));
             return;
         }
+        boolean proven = fields.hasRemaining() && fields.getLong() == term;
+        OptionalLong confirmed = proven && view.ready() ? pairs.readIndexWith(from, term) : OptionalLong.empty();
+        if (confirmed.isPresent()) {
+            reply.send(response(confirmed.getAsLong()));
+            return;
+        }
         leaderRounds.join().whenComplete((index, error) -> {
-            reply.send(error == null ? PeerResponse.done(index) : PeerResponse.failed(error));
+            reply.send(error == null ? response(index) : PeerResponse.failed(error));
         });
+    }
+
+    private static byte[] response(long index) {
+        return PeerResponse.done(ByteBuffer.allocate(Long.BYTES + 1)
+                .putLong(index)
+                .put(ACCEPTS_PROOF)
+                .array());
     }
 
     /** Fails the ReadIndex requests in flight after a leader change, because the old leader may never respond. */
@@ -99,105 +114,36 @@ final class ReadBarriers {
             return leaderRounds.join();
         }
         if (view.leaderId() == 0 || transport == null) {
-            return failed(Kind.NO_LEADER, "no leader is known");
+            return CompletableFuture.failedFuture(new ReplicationException(Kind.NO_LEADER, "no leader is known"));
         }
-        byte[] request = ByteBuffer.allocate(Long.BYTES).putLong(view.term()).array();
         return transport
-                .call(view.leaderId(), PeerKinds.BARRIER, request, timeout)
-                .handle(ReadBarriers::index)
+                .call(view.leaderId(), PeerKinds.BARRIER, request(view.term()), timeout)
+                .handle((reply, error) -> index(view.term(), reply, error))
                 .thenCompose(index -> index);
     }
 
-    private static CompletableFuture<Long> index(byte[] reply, @Nullable Throwable error) {
+    private byte[] request(long term) {
+        if (termAcceptingProof != term) {
+            return ByteBuffer.allocate(Long.BYTES).putLong(term).array();
+        }
+        // The view's term is no proof: the apply thread updates the view, possibly long after this member has voted.
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(term)
+                .putLong(durableTerm.getAsLong())
+                .array();
+    }
+
+    private CompletableFuture<Long> index(long term, byte[] reply, @Nullable Throwable error) {
         if (error != null) {
             return CompletableFuture.failedFuture(PeerResponse.reason(error));
         }
         PeerResponse response = PeerResponse.decode(reply);
-        return response.outcome() == PeerResponse.Outcome.DONE
-                ? CompletableFuture.completedFuture(response.longValue())
-                : CompletableFuture.failedFuture(response.reason());
-    }
-
-    private CompletableFuture<Long> leaderRound() {
-        LeaderRound round = new LeaderRound();
-        round.run();
-        if (!round.result.isDone()) { // a single-node cluster completes immediately
-            round.setDeadline();
+        if (response.outcome() != PeerResponse.Outcome.DONE) {
+            return CompletableFuture.failedFuture(response.reason());
         }
-        return round.result;
-    }
-
-    private static <T> CompletableFuture<T> failed(Kind kind, String message) {
-        return CompletableFuture.failedFuture(new ReplicationException(kind, message));
-    }
-
-    /**
-     * One ReadIndex round on the leader. SOFAJRaft fails a round if followers are lagging or still connecting. The
-     * round is then retried until the timeout, as long as this member is the leader of the same term.
-     */
-    private final class LeaderRound implements Runnable {
-        final CompletableFuture<Long> result = new CompletableFuture<>();
-        private final long term = leadership.view().term();
-
-        void setDeadline() {
-            ScheduledFuture<?> deadline = timer.schedule(
-                    () -> fail(Kind.TIMEOUT, "no quorum confirmed the leadership within " + timeout.toMillis() + " ms"),
-                    timeout.toMillis(),
-                    TimeUnit.MILLISECONDS);
-            var unused = result.whenComplete((index, error) -> deadline.cancel(false));
+        if (response.value().length > Long.BYTES && response.value()[Long.BYTES] == ACCEPTS_PROOF) {
+            termAcceptingProof = term;
         }
-
-        @Override
-        public void run() {
-            Leadership.View view = leadership.view();
-            if (!view.leading() || view.term() != term) {
-                fail(Kind.LEADER_CHANGED, "the leader of term " + term + " has lost its leadership");
-            } else if (!view.ready()) {
-                retry();
-            } else if (membersChanging.getAsBoolean()) {
-                proposeBarrierEntry();
-            } else {
-                engine.confirmLeadership(this::succeed, this::retry);
-            }
-        }
-
-        private void proposeBarrierEntry() {
-            EngineNode.propose(engine.node(), new Task(ByteBuffer.allocate(0), new BarrierEntry(), term));
-        }
-
-        private void retry() {
-            if (!result.isDone()) {
-                timer.schedule(this, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        }
-
-        private void succeed(long index) {
-            Leadership.View view = leadership.view();
-            if (view.ready() && view.term() == term) {
-                result.complete(index);
-            } else {
-                fail(Kind.LEADER_CHANGED, "the leader of term " + term + " has lost its leadership");
-            }
-        }
-
-        private void fail(Kind kind, String message) {
-            result.completeExceptionally(new ReplicationException(kind, message));
-        }
-
-        private final class BarrierEntry implements AppliedClosure {
-            @Override
-            public void applied(long index) {
-                succeed(index);
-            }
-
-            @Override
-            public void run(Status status) {
-                if (status.getRaftError() == RaftError.ENODESHUTDOWN) {
-                    fail(Kind.STOPPED, "the Raft node is stopping");
-                } else {
-                    retry(); // the entry is not known to be applied, so retry
-                }
-            }
-        }
+        return CompletableFuture.completedFuture(response.longValue());
     }
 }

@@ -44,6 +44,11 @@ public record Mutant(
         return new Mutant(name, does, CLUSTER, everywhere, rewrites, workload, newNemesis, newSeconds);
     }
 
+    /** Returns a copy of this mutant that is tested on {@code count} nodes. */
+    Mutant onNodes(int count) {
+        return new Mutant(name, does, count, everywhere, rewrites, workload, nemesis, seconds);
+    }
+
     /** Returns a copy of this mutant that is tested on three nodes, of which only one has the bug. */
     Mutant onOneNode() {
         return new Mutant(name, does, CLUSTER, false, rewrites, workload, nemesis, seconds);

@@ -14,6 +14,8 @@ final class ReadMutants {
 
     private static final String ENGINE = "io.quorlite.sofajraft.core.NodeImpl";
 
+    private static final String PAIRS = "io.quorlite.internal.raft.jraft.PairQuorums";
+
     private ReadMutants() {}
 
     static List<Mutant> all() {
@@ -24,9 +26,19 @@ final class ReadMutants {
                                         + " down when partitioned",
                                 "register",
                                 Rewrite.withoutCalls(ENGINE, "readLeader", "getQuorum"),
+                                Rewrite.advice(PAIRS, "twoAreQuorum", Never.class),
                                 // Otherwise the leader would step down before the others elect a new one.
                                 Rewrite.advice(ENGINE, "handleStepDownTimeout", Skip.ReturningNothing.class))
                         .under("partition-leader", 12),
+                Mutant.of(
+                                "read-pair-of-five",
+                                "a leader confirms reads with one of four other voters, and does not step down when"
+                                        + " partitioned",
+                                "register",
+                                Rewrite.advice(PAIRS, "twoAreQuorum", Always.class),
+                                Rewrite.advice(ENGINE, "handleStepDownTimeout", Skip.ReturningNothing.class))
+                        .under("partition-halves", 45)
+                        .onNodes(5),
                 Mutant.of(
                                 "read-from-here",
                                 "linearizable reads are served as serializable reads",
@@ -53,6 +65,20 @@ final class ReadMutants {
                         "a read's header revision is one too high",
                         "kubernetes",
                         Rewrite.advice(EVALUATOR, named("range").and(takesArguments(6)), HeaderHigh.class)));
+    }
+
+    static final class Always {
+        @Advice.OnMethodExit
+        static void always(@Advice.Return(readOnly = false) boolean result) {
+            result = true;
+        }
+    }
+
+    static final class Never {
+        @Advice.OnMethodExit
+        static void never(@Advice.Return(readOnly = false) boolean result) {
+            result = false;
+        }
     }
 
     static final class NoBarrier {

@@ -28,12 +28,14 @@ public final class EngineNode {
     private final NodeImpl node;
     private final PeerId self;
     private final ReadIndexRequest readIndex;
+    private final PairQuorums pairs;
     private volatile @Nullable UnlockedIndexes indexes;
     private boolean started;
 
     public EngineNode(String group, PeerId self) {
         this.node = new NodeImpl(group, self);
         this.self = self;
+        this.pairs = new PairQuorums(node, self);
         this.readIndex = ReadIndexRequest.newBuilder()
                 .setGroupId(group)
                 .setServerId(self.toString())
@@ -43,6 +45,10 @@ public final class EngineNode {
 
     public Node node() {
         return node;
+    }
+
+    public PairQuorums pairs() {
+        return pairs;
     }
 
     /**

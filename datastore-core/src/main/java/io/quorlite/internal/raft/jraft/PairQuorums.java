@@ -1,0 +1,138 @@
+package io.quorlite.internal.raft.jraft;
+
+import io.quorlite.sofajraft.ReplicatorGroup;
+import io.quorlite.sofajraft.Status;
+import io.quorlite.sofajraft.conf.ConfigurationEntry;
+import io.quorlite.sofajraft.core.BallotBox;
+import io.quorlite.sofajraft.core.NodeImpl;
+import io.quorlite.sofajraft.core.State;
+import io.quorlite.sofajraft.entity.PeerId;
+import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesResponse;
+import io.quorlite.sofajraft.rpc.RpcResponseClosureAdapter;
+import io.quorlite.sofajraft.storage.LogManager;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.Lock;
+import java.util.function.LongConsumer;
+
+/**
+ * Confirms leadership with one other voter, if that voter and the leader are a quorum. Such a voter is a
+ * <em>partner</em>. ADR 0020 has the safety argument. Thread-safe.
+ *
+ * <p>The argument needs the role, the term, the configuration and the commit index at one instant. SOFAJRaft has no
+ * such getter, so this class reads them from the node's private fields, under the node's read lock.
+ */
+public final class PairQuorums {
+    private static final VarHandle LOCK = field("readLock", Lock.class);
+    private static final VarHandle TERM = field("currTerm", long.class);
+    private static final VarHandle CONFIGURATION = field("conf", ConfigurationEntry.class);
+    private static final VarHandle BALLOTS = field("ballotBox", BallotBox.class);
+    private static final VarHandle LOG = field("logManager", LogManager.class);
+    private static final VarHandle REPLICATORS = field("replicatorGroup", ReplicatorGroup.class);
+
+    private final NodeImpl node;
+    private final PeerId self;
+    private final Lock lock;
+
+    PairQuorums(NodeImpl node, PeerId self) {
+        this.node = node;
+        this.self = self;
+        this.lock = (Lock) LOCK.get(node);
+    }
+
+    private static VarHandle field(String name, Class<?> type) {
+        try {
+            return MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
+                    .findVarHandle(NodeImpl.class, name, type);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("SOFAJRaft's node has no field " + name, e);
+        }
+    }
+
+    /**
+     * Returns the member IDs of the partners. The list is empty unless this member is the leader of {@code term}, has
+     * committed an entry of that term, and its newest configuration is committed, not joint, and has two or three
+     * voters.
+     */
+    public List<Long> partners(long term) {
+        lock.lock();
+        try {
+            if (node.getNodeState() != State.STATE_LEADER || (long) TERM.get(node) != term) {
+                return List.of();
+            }
+            long committed = committedIndex();
+            ConfigurationEntry newest = (ConfigurationEntry) CONFIGURATION.get(node);
+            List<PeerId> voters = newest.getConf().getPeers();
+            if (!newest.isStable()
+                    || newest.getId().getIndex() > committed
+                    || !voters.contains(self)
+                    || !twoAreQuorum(voters.size())
+                    || ((LogManager) LOG.get(node)).getTerm(committed) != term) {
+                return List.of();
+            }
+            List<Long> partners = new ArrayList<>(voters.size());
+            for (PeerId voter : voters) {
+                if (!voter.equals(self)) {
+                    partners.add(PeerIds.memberId(voter));
+                }
+            }
+            return partners;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static boolean twoAreQuorum(int voters) {
+        return voters / 2 + 1 <= 2;
+    }
+
+    /**
+     * Returns the commit index if the member is a partner, and otherwise nothing. The result is a read index only for
+     * reads that arrived before that member was last known to be in {@code term}.
+     */
+    public OptionalLong readIndexWith(long memberId, long term) {
+        lock.lock();
+        try {
+            return partners(term).contains(memberId) ? OptionalLong.of(committedIndex()) : OptionalLong.empty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Sends a heartbeat to one partner. Exactly one callback runs, possibly with SOFAJRaft's locks held.
+     *
+     * @param confirmed receives the commit index from before the heartbeat
+     * @param failed runs if the member is not a partner, is unreachable, or rejects the heartbeat
+     */
+    public void confirmWith(long memberId, long term, LongConsumer confirmed, Runnable failed) {
+        lock.lock(); // held until the heartbeat is sent, so that the heartbeat cannot be one of a later term
+        try {
+            OptionalLong index = readIndexWith(memberId, term);
+            if (index.isEmpty()) {
+                failed.run();
+                return;
+            }
+            ReplicatorGroup replicators = (ReplicatorGroup) REPLICATORS.get(node);
+            replicators.sendHeartbeat(PeerIds.of(memberId), new RpcResponseClosureAdapter<AppendEntriesResponse>() {
+                @Override
+                public void run(Status status) {
+                    if (status.isOk() && getResponse().getSuccess()) {
+                        confirmed.accept(index.getAsLong());
+                    } else {
+                        failed.run();
+                    }
+                }
+            });
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private long committedIndex() {
+        return ((BallotBox) BALLOTS.get(node)).getLastCommittedIndex();
+    }
+}
