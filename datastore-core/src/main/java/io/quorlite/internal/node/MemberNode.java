@@ -233,6 +233,21 @@ public final class MemberNode implements AutoCloseable {
         opened.add(sql.replicas());
         opened.add(sql.rebuild());
         opened.add(sql.leaderSessions());
+        ApplyMetrics applyMetrics = new ApplyMetrics(operations);
+        DatabaseReplacement replacement = new DatabaseReplacement(
+                config.name(),
+                state,
+                logParts,
+                hub,
+                leaseKeeper,
+                group.roleKeeper(),
+                records,
+                health.alarms(),
+                sweep,
+                backups.preRestoreData(),
+                sql.replicas(),
+                applyMetrics,
+                this::resetIntegrity);
         this.integrity = opened.add(new Integrity(
                 config.name(),
                 state,
@@ -242,17 +257,7 @@ public final class MemberNode implements AutoCloseable {
                 version,
                 health.alarms(),
                 health.corruptRows(),
-                new ServicePause(
-                        state,
-                        proposer,
-                        hub,
-                        leaseKeeper,
-                        group.roleKeeper(),
-                        records,
-                        health.alarms(),
-                        sweep,
-                        backups.preRestoreData(),
-                        sql.replicas()),
+                replacement,
                 threads,
                 nanoClock,
                 failure));
@@ -266,10 +271,10 @@ public final class MemberNode implements AutoCloseable {
                 records,
                 tokens,
                 sweep,
-                backups.preRestoreData(),
+                replacement,
                 threads.timer(),
                 health,
-                new ApplyMetrics(operations),
+                applyMetrics,
                 integrity,
                 sql,
                 failure::stop); // stop without a repair: after a fatal replication error, no snapshot can be fetched
@@ -323,6 +328,10 @@ public final class MemberNode implements AutoCloseable {
         // A member starts with a corrupt database only if its data directory has format 2, which implies a cluster
         // version of at least 0.2.
         return corrupt ? new Release(0, 2) : Release.FIRST;
+    }
+
+    private void resetIntegrity() {
+        integrity.replaced();
     }
 
     private void readFailed(Throwable thrown) {

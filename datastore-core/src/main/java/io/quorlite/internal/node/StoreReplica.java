@@ -2,7 +2,6 @@ package io.quorlite.internal.node;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.disk.DiskStatus;
-import io.quorlite.internal.backup.online.PreRestoreData;
 import io.quorlite.internal.health.HealthParts;
 import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.integrity.repair.HashRequest;
@@ -20,7 +19,6 @@ import io.quorlite.internal.kv.state.CompactionSweep;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
-import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.membership.RoleKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
 import io.quorlite.internal.membership.group.MembershipRequest;
@@ -40,7 +38,6 @@ import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replica;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -81,7 +78,7 @@ public final class StoreReplica implements Replica {
     private final AuthTokens tokens;
     private final RoleKeeper roles;
     private final CompactionSweep sweep;
-    private final PreRestoreData preRestoreData;
+    private final DatabaseReplacement replacement;
     private final Executor timer;
     private final DiskSpace disk;
     private final HeapLimits heap;
@@ -108,7 +105,7 @@ public final class StoreReplica implements Replica {
             SystemCalls records,
             AuthTokens tokens,
             CompactionSweep sweep,
-            PreRestoreData preRestoreData,
+            DatabaseReplacement replacement,
             Executor timer,
             HealthParts health,
             ApplyMetrics metrics,
@@ -126,7 +123,7 @@ public final class StoreReplica implements Replica {
         this.tokens = tokens;
         this.roles = group.roleKeeper();
         this.sweep = sweep;
-        this.preRestoreData = preRestoreData;
+        this.replacement = replacement;
         this.timer = timer;
         this.disk = health.disk();
         this.heap = health.index().heap();
@@ -212,45 +209,22 @@ public final class StoreReplica implements Replica {
             batch.nonWriteOutcomes().forEach(this::updateVolatileState);
             sql.applied(batch);
             if (batch.restoresBackup()) {
-                load();
+                replacement.restore();
             }
             Runnable listener = appliedListener;
             if (listener != null) {
                 listener.run();
             }
             applied.advance(batch.lastIndex(), batch.lastTerm());
-            if (batch.changesSystemRecords()) {
+            if (batch.restoresBackup()) {
+                replacement.announce();
+            } else if (batch.changesSystemRecords()) {
                 // flush first: a listener may stop this member over the change, and the next start must see that change
                 state.save();
                 records.changed();
             }
             batch.entryResults().forEach(entry -> proposer.applied(entry.term(), entry.proposals(), entry.outcomes()));
         }
-    }
-
-    /**
-     * Executes the final log entry of an online restore: replaces all data with the uploaded backup, before that entry
-     * is reported as applied. Watchers get a compaction error.
-     */
-    private void load() {
-        leases.pause(); // old deadlines must not expire leases in the restored data
-        metrics.installing(true);
-        try {
-            sql.finish();
-            state.load();
-            sql.replaced();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot load the backup for a restore", e);
-        } finally {
-            metrics.installing(false);
-        }
-        integrity.replaced();
-        log.info("{} restored its data from a backup revision={}", name, state.revision());
-        hub.rightsChanged();
-        hub.reset(state.revision());
-        leases.resume();
-        sweep.wake();
-        preRestoreData.convertInBackground();
     }
 
     /**
@@ -369,47 +343,18 @@ public final class StoreReplica implements Replica {
     @Override
     public void install(Path copy) throws IOException {
         try {
-            replaceBy(copy);
+            replacement.install(() -> snapshots.install(copy, this::replaceKeys));
         } catch (CorruptDatabaseException | CorruptBundleException e) {
             throw new IOException("the snapshot that this member received is corrupt: " + e.getMessage());
         }
     }
 
-    private void replaceBy(Path copy) throws IOException {
+    private void replaceKeys(Path copy) throws IOException {
         if (state.outOfService() != null) {
-            snapshots.install(
-                    copy,
-                    keys -> state.replaceCorrupt(
-                            keys, applied.get())); // the member lags beyond the start of the leader's log
-            sql.replaced();
-            StorePosition replaced = state.position();
-            applied.replaced(replaced.appliedIndex(), replaced.appliedTerm());
-            return;
+            state.replaceCorrupt(copy, applied.get());
+        } else {
+            state.install(copy);
         }
-        // The snapshot may contain this member's pending proposals, so fail them with an unknown outcome before the
-        // applied index advances.
-        proposer.failSentAsUnknown();
-        metrics.installing(true);
-        try {
-            snapshots.install(copy, state::install);
-        } finally {
-            metrics.installing(false);
-        }
-        StorePosition position = state.position();
-        log.info(
-                "{} installed a snapshot appliedIndex={} revision={}",
-                name,
-                position.appliedIndex(),
-                position.revision());
-        hub.rightsChanged();
-        hub.reset(position.revision());
-        sql.replaced();
-        applied.advance(position.appliedIndex(), position.appliedTerm());
-        integrity.replaced();
-        records.changed();
-        sweep.wake();
-        // installing the snapshot may have completed an online restore, whose replaced data must be saved
-        preRestoreData.convertInBackground();
     }
 
     @Override

@@ -69,7 +69,6 @@ public final class Integrity implements AutoCloseable {
                 () -> version.isAtLeast(0, 2) && replication.canFetchDatabase(),
                 this::reportHashesToLeader,
                 service,
-                this::replaced,
                 failure::stop);
         this.check = new HashCheck(replication, version, alarms, trail, this::onDiverged);
         this.scrub = new Scrub(state, maintenance, this::checkFailed);

@@ -6,7 +6,6 @@ import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
-import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Futures;
@@ -67,13 +66,13 @@ public final class Rebuild implements AutoCloseable {
         void report();
 
         /**
-         * Resumes the member's services after a snapshot has replaced the corrupt database. No log entries are applied
+         * Returns the member to service after a snapshot has replaced the corrupt database. No log entries are applied
          * during this call.
          */
         void resume();
 
         /** Called after the corrupt database was replaced and replication has restarted. */
-        void resumed();
+        void announce();
     }
 
     private final String name;
@@ -84,7 +83,6 @@ public final class Rebuild implements AutoCloseable {
     private final BooleanSupplier canFetchSnapshot;
     private final Supplier<CompletableFuture<HashRequest.Response>> leaderVerdict;
     private final Service service;
-    private final Runnable replaced;
     private final Consumer<Throwable> fatal;
     private @Nullable Thread worker; // guarded by this
     private final CompletableFuture<Void> atStart = new CompletableFuture<>(); // completes with the first rebuild
@@ -100,7 +98,6 @@ public final class Rebuild implements AutoCloseable {
      * @param canFetchSnapshot whether other members exist that can send a snapshot
      * @param leaderVerdict asks the leader whether the leader's data matches the majority's, and whether this member
      *     has diverged
-     * @param replaced runs after the database was replaced, before any entry is applied to it
      * @param fatal receives errors that must stop the member
      */
     Rebuild(
@@ -112,7 +109,6 @@ public final class Rebuild implements AutoCloseable {
             BooleanSupplier canFetchSnapshot,
             Supplier<CompletableFuture<HashRequest.Response>> leaderVerdict,
             Service service,
-            Runnable replaced,
             Consumer<Throwable> fatal) {
         this.name = name;
         this.state = state;
@@ -122,7 +118,6 @@ public final class Rebuild implements AutoCloseable {
         this.canFetchSnapshot = canFetchSnapshot;
         this.leaderVerdict = leaderVerdict;
         this.service = service;
-        this.replaced = replaced;
         this.fatal = fatal;
     }
 
@@ -191,7 +186,7 @@ public final class Rebuild implements AutoCloseable {
                 pause(attempt());
             }
             replication.restart(this::resume);
-            service.resumed();
+            service.announce();
             log.info(
                     "{} installed the leader's snapshot and is serving again appliedIndex={} revision={}",
                     name,
@@ -215,12 +210,7 @@ public final class Rebuild implements AutoCloseable {
         synchronized (this) {
             worker = null; // corruption found from now on starts a new rebuild
         }
-        StorePosition position = state.position();
-        applied.replaced(position.appliedIndex(), position.appliedTerm());
-        replaced.run();
         service.resume();
-        state.returnToService();
-        applied.resume();
     }
 
     private void pause(long millis) throws InterruptedException {
