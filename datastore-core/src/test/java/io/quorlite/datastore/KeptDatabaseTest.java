@@ -86,7 +86,7 @@ class KeptDatabaseTest {
         assertThat(putBack()).isFalse();
     }
 
-    /** A killed node's database can lack up to one second of writes. */
+    /** A killed node's database can lack up to 30 seconds of writes. */
     @Test
     void countsEntriesThatExistOnlyInLog() throws Exception {
         assertThat(onlyInLog()).isZero();

@@ -276,11 +276,13 @@ public final class SqliteStore implements Store {
     @Override
     public void saveRecord(SystemRecord record) {
         records.save(record);
+        writer.saveSoon();
     }
 
     @Override
     public void deleteRecord(String name) {
         records.delete(name);
+        writer.saveSoon();
     }
 
     @Override
@@ -344,6 +346,11 @@ public final class SqliteStore implements Store {
     @Override
     public boolean isUnsaved() {
         return writer.isUnsaved();
+    }
+
+    @Override
+    public boolean isSaveDue() {
+        return writer.isSaveDue();
     }
 
     @Override

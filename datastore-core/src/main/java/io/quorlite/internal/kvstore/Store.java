@@ -158,6 +158,14 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     }
 
     /**
+     * Returns whether the unsaved changes should not wait for more: they fill several pages, or include a system
+     * record, which commands read from the file of a stopped member. Any thread may call it.
+     */
+    default boolean isSaveDue() {
+        return false;
+    }
+
+    /**
      * Writes all changes that {@link #commit} has deferred, so that they survive a process crash. Do not call it
      * between {@link #begin} and {@link #commit}.
      */

@@ -3,13 +3,14 @@ package io.quorlite.internal.kv.state;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits applied changes to the SQLite database file once per second, so that a page that several small writes modify
- * is written only once. Until then, a small write is durable only in the Raft log and is replayed after a crash. Large
+ * Commits applied changes to the SQLite database file periodically, so that a page that several small writes modify is
+ * written only once. Until then, a small write is durable only in the Raft log and is replayed after a crash. Large
  * writes are flushed without this delay.
  *
  * <p>If the leader's disk is slower than its followers', an acknowledged write may briefly be on disk only in the
@@ -17,11 +18,14 @@ import org.slf4j.LoggerFactory;
  * the slow disk.
  */
 public final class PeriodicFlush {
-    /**
-     * The interval between flushes to the database file. At 20 writes per second, it cuts database I/O to an eighth of
-     * flushing each write; a longer interval saves little more.
-     */
+    /** The interval at which changes are flushed if they are {@linkplain StoreState#isSaveDue due}. */
     public static final long TICK_MILLIS = 1_000;
+
+    /**
+     * The number of ticks after which any change is flushed. Linux keeps unsynced pages in memory for as long by
+     * default, so the file can lag this much after a power loss anyway.
+     */
+    private static final int UNSAVED_TICKS_MAX = 30;
 
     private static final Logger log = LoggerFactory.getLogger(PeriodicFlush.class);
 
@@ -29,6 +33,7 @@ public final class PeriodicFlush {
     private final Executor maintenance;
     private final Consumer<Throwable> fatal;
     private final AtomicBoolean waiting = new AtomicBoolean();
+    private final AtomicInteger unsavedTicks = new AtomicInteger();
 
     public PeriodicFlush(StoreState state, Executor maintenance, Consumer<Throwable> fatal) {
         this.state = state;
@@ -36,11 +41,17 @@ public final class PeriodicFlush {
         this.fatal = fatal;
     }
 
-    /** Schedules a flush if there are unsaved changes. Does not block. */
+    /** Schedules a flush if the unsaved changes are due or old. Does not block. */
     public void tick() {
-        if (!state.isUnsaved() || !waiting.compareAndSet(false, true)) {
+        if (!state.isUnsaved()) {
+            unsavedTicks.set(0);
             return;
         }
+        boolean old = unsavedTicks.incrementAndGet() >= UNSAVED_TICKS_MAX;
+        if (!(old || state.isSaveDue()) || !waiting.compareAndSet(false, true)) {
+            return;
+        }
+        unsavedTicks.set(0);
         try {
             maintenance.execute(this::save);
         } catch (RejectedExecutionException e) {

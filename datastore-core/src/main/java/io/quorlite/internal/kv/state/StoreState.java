@@ -324,6 +324,11 @@ public final class StoreState implements AutoCloseable {
         return opened.store.isUnsaved();
     }
 
+    /** Returns whether the unsaved changes {@linkplain Store#isSaveDue should not wait} for more. */
+    boolean isSaveDue() {
+        return opened.store.isSaveDue();
+    }
+
     /**
      * Writes the applied changes to the database file; does nothing if the database is unavailable. A failure prevents
      * all further writes, so this method reports it as fatal before it throws. Otherwise a caller that is taking a

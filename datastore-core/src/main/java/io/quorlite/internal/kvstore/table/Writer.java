@@ -11,7 +11,8 @@ import org.sqlite.SQLiteConnection;
 
 /**
  * Manages the key-value store's SQLite write transaction, and the applied index and revisions that are saved with it in
- * the {@code meta} table. Used only by the apply thread, except for {@link #size} and {@link #isUnsaved}.
+ * the {@code meta} table. Used only by the apply thread, except for {@link #size}, {@link #isUnsaved} and
+ * {@link #isSaveDue}.
  *
  * <p>A transaction holds one batch of applied log entries or several small ones. Combining them reduces write
  * amplification: every commit rewrites the last history page, the meta page and often more, which is ten times the new
@@ -26,6 +27,12 @@ public final class Writer {
      * entries. A larger transaction would need more memory and take longer to commit.
      */
     private static final long TRANSACTION_BYTES = 256 << 10;
+
+    /**
+     * The estimated size, in bytes, from which a transaction is worth a periodic commit. Any commit also rewrites three
+     * to five pages, so a smaller one would consist mostly of that overhead.
+     */
+    private static final long SAVE_DUE_BYTES = 32 << 10;
 
     /** The approximate size of a database row in bytes, excluding its key and value. */
     private static final int RECORD_BYTES = 64;
@@ -47,7 +54,9 @@ public final class Writer {
     private boolean open; // whether a batch is open
     private boolean begun; // whether an SQLite transaction is open
     private long transactionBytes;
+    private boolean urgent;
     private volatile boolean unsaved;
+    private volatile boolean saveDue;
 
     private long clusterId;
     private long appliedIndex;
@@ -134,6 +143,17 @@ public final class Writer {
         requireOpen();
         open = false;
         unsaved = true;
+        saveDue = urgent || transactionBytes >= SAVE_DUE_BYTES;
+    }
+
+    /** Makes the transaction {@linkplain #isSaveDue due} at the end of the open batch, however small it is. */
+    public void saveSoon() {
+        urgent = true;
+    }
+
+    /** Returns whether the finished batches are large or urgent enough for a commit. Any thread may call it. */
+    public boolean isSaveDue() {
+        return saveDue;
     }
 
     /** Returns whether any finished batch is not yet committed in SQLite. Any thread may call it. */
@@ -178,7 +198,9 @@ public final class Writer {
 
     private void ended() {
         transactionBytes = 0;
+        urgent = false;
         unsaved = false;
+        saveDue = false;
         begun = false;
         open = false;
     }

@@ -134,7 +134,7 @@ public final class StoppedDirectory implements AutoCloseable {
     /**
      * Returns the number of Raft log entries after the database's applied index. This is an upper bound for the number
      * of entries that no other member has. If the process was killed, the bound is loose, because the entries applied
-     * in its last second had not reached the database file.
+     * in its last 30 seconds may not have reached the database file.
      */
     public long unappliedEntries() throws IOException {
         StorePosition applied = SqliteStore.position(data.database());

@@ -116,7 +116,6 @@ class StoreStateTest {
      */
     @Test
     void persistAndSnapshotIncludeUnsavedAppliedEntries() throws Exception {
-        List<Throwable> failures = new ArrayList<>();
         try (StoreState state = open(new ScriptedFiles())) {
             apply(state, 7);
             assertThat(state.persist()).isEqualTo(7);
@@ -126,16 +125,11 @@ class StoreStateTest {
             assertThat(state.copyTo(temp.resolve("copy.db")).position().appliedIndex())
                     .isEqualTo(8);
 
-            apply(state, 9);
-            new PeriodicFlush(state, Runnable::run, failures::add).tick();
-            assertThat(state.isUnsaved()).isFalse();
-
             apply(state, 10);
         }
         assertThat(SqliteStore.position(temp.resolve("quorlite.db")))
                 .extracting(StorePosition::appliedIndex)
                 .isEqualTo(10L);
-        assertThat(failures).isEmpty();
     }
 
     /** The snapshot's requester might merely retry, but the member must stop. */

@@ -88,7 +88,7 @@ class SqlCommandTest {
         }
     }
 
-    /** A node commits its key database once a second, so after a kill the Raft log can be ahead. */
+    /** A node commits its key database periodically, so after a kill the Raft log can be ahead. */
     @Test
     void reportsEntriesThatAreOnlyInLogOfKilledNode() throws Exception {
         Path database = folder.resolve("data/db/quorlite.db");
