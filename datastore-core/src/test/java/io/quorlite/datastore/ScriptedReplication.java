@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 public class ScriptedReplication implements Replication {
+    private volatile ReplicationStatus status = new ReplicationStatus(1, ReplicationStatus.Role.LEADER, 1, 1, 0, 0);
+
     public record Sent(byte[] entry, ProposalListener listener) {
         public List<Proposal> proposals() {
             return CommandCodec.decode(entry);
@@ -67,7 +69,11 @@ public class ScriptedReplication implements Replication {
 
     @Override
     public ReplicationStatus status() {
-        return new ReplicationStatus(1, ReplicationStatus.Role.LEADER, 1, 1, 0, 0);
+        return status;
+    }
+
+    public void setStatus(ReplicationStatus reported) {
+        status = reported;
     }
 
     @Override

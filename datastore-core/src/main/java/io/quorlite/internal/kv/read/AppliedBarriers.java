@@ -1,7 +1,9 @@
 package io.quorlite.internal.kv.read;
 
 import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationStatus;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares a linearizable read: obtains a read index from Raft, then waits until this member has applied that index.
@@ -34,6 +36,25 @@ public final class AppliedBarriers {
         return retries.call(() -> replication
                 .readBarrier()
                 .thenCompose(index -> applied.reached(index).thenApply(reached -> index)));
+    }
+
+    /**
+     * Returns this member's status if it is the leader and has applied its commit index, and otherwise null. That index
+     * is a read index for the reads that have arrived, provided that a barrier passes afterwards and this member then
+     * {@linkplain #stillLeads still leads}.
+     */
+    public @Nullable ReplicationStatus caughtUpLeader() {
+        long appliedTerm = applied.term(); // read first: only an entry of its own term makes a commit index complete
+        ReplicationStatus status = replication.status();
+        return status.isLeader() && status.term() == appliedTerm && applied.get() >= status.commitIndex()
+                ? status
+                : null;
+    }
+
+    /** Returns whether this member is the leader of {@code term}. */
+    public boolean stillLeads(long term) {
+        ReplicationStatus status = replication.status();
+        return status.isLeader() && status.term() == term;
     }
 
     /**

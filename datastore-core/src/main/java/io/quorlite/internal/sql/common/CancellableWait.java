@@ -18,12 +18,24 @@ public final class CancellableWait {
         void run() throws SqlFailure;
     }
 
+    /** A {@link Wait} with a result. */
+    public interface WaitFor<T> {
+        T run() throws SqlFailure;
+    }
+
     public void run(Wait wait) throws SqlFailure {
+        var unused = call(() -> {
+            wait.run();
+            return true;
+        });
+    }
+
+    public <T> T call(WaitFor<T> wait) throws SqlFailure {
         synchronized (this) {
             waiting = Thread.currentThread();
         }
         try {
-            wait.run();
+            return wait.run();
         } finally {
             synchronized (this) {
                 waiting = null;

@@ -11,8 +11,29 @@ public interface ReadBarrier {
     void await() throws SqlFailure;
 
     /**
+     * Starts the barrier, and returns as soon as a query may take its snapshot. On the leader, that is before a quorum
+     * has confirmed the leadership, so the caller must reveal neither rows nor errors before the confirmation.
+     */
+    default Confirmation begin() throws SqlFailure {
+        await();
+        return Confirmation.NOT_NEEDED;
+    }
+
+    /**
      * Waits until this member's replica of the database can accept a write. Needs no read index: a write transaction's
      * reads are checked for staleness when the transaction ends.
      */
     default void awaitWritable() throws SqlFailure {}
+
+    /** The part of a barrier that remains after {@link #begin}. */
+    @FunctionalInterface
+    interface Confirmation {
+        Confirmation NOT_NEEDED = () -> true;
+
+        /**
+         * Waits like {@link ReadBarrier#await}. Returns false if a snapshot taken since {@link #begin} may be stale;
+         * the caller then repeats its query on a new snapshot.
+         */
+        boolean await() throws SqlFailure;
+    }
 }

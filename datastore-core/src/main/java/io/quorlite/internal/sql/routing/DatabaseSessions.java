@@ -1,10 +1,8 @@
 package io.quorlite.internal.sql.routing;
 
-import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.read.AppliedBarriers;
 import io.quorlite.internal.sql.common.ReadBarrier;
-import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.storage.EmbeddedNodes;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
@@ -122,24 +120,6 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
      * Returns a barrier that blocks a read until this member's replica has applied all previously acknowledged writes.
      */
     ReadBarrier barrier(SqlDatabase database) {
-        return () -> database.awaitApplied(awaitReadIndex());
-    }
-
-    private long awaitReadIndex() throws SqlFailure {
-        try {
-            return barriers.passIndex().get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw SqlFailure.cancelled();
-        } catch (ExecutionException e) {
-            DatastoreException error = ExceptionMapper.of(e);
-            boolean temporary = switch (error.kind()) {
-                case LEADER_CHANGED, TIMEOUT, OVERLOADED -> true;
-                default -> false;
-            };
-            throw new SqlFailure(
-                    temporary ? SqlFailure.Kind.CONFLICT : SqlFailure.Kind.UNAVAILABLE,
-                    String.valueOf(error.getMessage()));
-        }
+        return new QuorumBarrier(barriers, database);
     }
 }

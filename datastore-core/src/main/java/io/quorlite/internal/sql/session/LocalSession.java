@@ -77,7 +77,7 @@ public final class LocalSession implements Session {
         this.hasDatabaseSettings = hasDatabaseSettings;
         this.barrier = barrier;
         this.all = openSessions;
-        this.session = sessions.apply(this::awaitLevel);
+        this.session = sessions.apply(new LevelBarrier());
         this.timeout = new StatementTimeout(timer, session::cancel);
         this.cursors = new OpenCursors(session::read);
         this.savepoint = new RequestSavepoint(session);
@@ -119,13 +119,21 @@ public final class LocalSession implements Session {
     }
 
     /**
-     * Before a linearizable read, waits until this member has applied all writes committed so far. Reads at other
+     * A barrier that makes a linearizable read wait until this member has applied all writes committed so far. Reads at other
      * consistency levels do not wait. They still see the session's own writes, because this member applies a write
      * before acknowledging it.
      */
-    private void awaitLevel() throws SqlFailure {
-        if (level == ReadLevel.LINEARIZABLE) {
-            barrier.await();
+    private final class LevelBarrier implements ReadBarrier {
+        @Override
+        public void await() throws SqlFailure {
+            if (level == ReadLevel.LINEARIZABLE) {
+                barrier.await();
+            }
+        }
+
+        @Override
+        public Confirmation begin() throws SqlFailure {
+            return level == ReadLevel.LINEARIZABLE ? barrier.begin() : Confirmation.NOT_NEEDED;
         }
     }
 

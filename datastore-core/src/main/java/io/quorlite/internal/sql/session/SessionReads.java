@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.session;
 
 import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.CancellableWait;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionReads {
     private final SqlReaders readers;
     private final ReadBarrier barrier;
+    private final CancellableWait waits;
     private final LongSupplier millis;
 
     private SessionMemory.Account account = SessionMemory.unlimited();
@@ -41,11 +43,13 @@ final class SessionReads {
      * Creates the object without borrowing a connection.
      *
      * @param barrier awaited before a connection is borrowed
+     * @param waits makes the wait for the barrier cancellable
      * @param millis the wall clock
      */
-    SessionReads(SqlReaders readers, ReadBarrier barrier, LongSupplier millis) {
+    SessionReads(SqlReaders readers, ReadBarrier barrier, CancellableWait waits, LongSupplier millis) {
         this.readers = readers;
         this.barrier = barrier;
+        this.waits = waits;
         this.millis = millis;
     }
 
@@ -170,11 +174,51 @@ final class SessionReads {
         }
     }
 
-    /** Runs a query in auto-commit mode. Returns null if the statement is not a query. */
+    /**
+     * Runs a query in auto-commit mode, if possible while the read barrier is in flight. Returns null if the statement
+     * is not a query.
+     */
     @Nullable List<SqlResult> queryAutoCommit(
             TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets, boolean readOnly)
             throws SqlFailure {
-        ReadConnection<SqlReader> taken = borrow(only);
+        if (parameterSets.size() != 1) { // a batch is recorded in the transcript, so it cannot be repeated
+            waits.run(barrier::await);
+            return queryLatest(only, sql, parameterSets, readOnly);
+        }
+        ReadBarrier.Confirmation confirmation = waits.call(barrier::begin);
+        List<SqlResult> results;
+        try {
+            results = queryLatest(only, sql, parameterSets, readOnly);
+        } catch (SqlFailure failure) {
+            // An error such as "no such table" also reveals the state of the database.
+            if (failure.kind() == SqlFailure.Kind.CANCELLED || waits.call(confirmation::await)) {
+                throw failure;
+            }
+            return queryLatest(only, sql, parameterSets, readOnly);
+        }
+        boolean confirmed = false;
+        try {
+            confirmed = waits.call(confirmation::await);
+        } finally {
+            if (!confirmed && results != null) {
+                results.forEach(SessionReads::closeUnread);
+            }
+        }
+        return confirmed ? results : queryLatest(only, sql, parameterSets, readOnly);
+    }
+
+    private static void closeUnread(SqlResult result) {
+        SqlRows rows = result.rows();
+        if (rows != null && rows.unread() != null) {
+            rows.unread().close();
+        }
+    }
+
+    /** Runs a query on the state that this member has applied, without a barrier. Returns null for other statements. */
+    private @Nullable List<SqlResult> queryLatest(
+            TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets, boolean readOnly)
+            throws SqlFailure {
+        ReadConnection<SqlReader> taken = borrowLatest(only);
         UnreadRows rest = null;
         boolean kept = false;
         try {
@@ -222,7 +266,11 @@ final class SessionReads {
     }
 
     private ReadConnection<SqlReader> borrow(TransactionTranscript current) throws SqlFailure {
-        barrier.await();
+        waits.run(barrier::await);
+        return borrowLatest(current);
+    }
+
+    private ReadConnection<SqlReader> borrowLatest(TransactionTranscript current) throws SqlFailure {
         ReadConnection<SqlReader> taken = readers.borrow(abort);
         taken.reader().lendTo(current.seed(), current.sessionState());
         taken.reader().limits().setAccount(account);

@@ -62,7 +62,7 @@ public final class TransactionRunner implements AutoCloseable {
             ReadBarrier barrier,
             LongSupplier millis,
             LongSupplier seeds) {
-        this.reads = new SessionReads(readers, () -> waits.run(barrier::await), millis);
+        this.reads = new SessionReads(readers, barrier, waits, millis);
         this.leader = leader;
         this.barrier = barrier;
         this.seeds = seeds;

@@ -245,12 +245,11 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
 
     private TransactionRunner session(OpenDatabase parts, ReadBarrier barrier, BooleanSupplier elected) {
         BooleanSupplier aboutToLead = () -> !isClosed() && !needsSnapshot() && !isPaused() && elected.getAsBoolean();
-        ReadBarrier reads = () -> {
-            awaitApplied(servingFrom);
-            barrier.await();
-        };
         ReadBarrier healthChecking = new HealthCheckingBarrier(
-                health, reads, () -> file.awaitLeading(aboutToLead, environment.outcomeNanosMax()));
+                health,
+                barrier,
+                () -> awaitApplied(servingFrom),
+                () -> file.awaitLeading(aboutToLead, environment.outcomeNanosMax()));
         return new TransactionRunner(
                 parts.readers(), parts.leader(), healthChecking, environment.millis(), environment.seeds());
     }

@@ -7,8 +7,12 @@ import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.ScriptedReplication;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.replication.ReplicationException;
+import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.replication.ReplicationStatus.Role;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AppliedBarriersTest {
     private final ScriptedReplication replication = new ScriptedReplication();
@@ -27,6 +31,15 @@ class AppliedBarriersTest {
         applied.advance(7, 1);
 
         assertThat(pass).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LEADER, 1, 5, true", "LEADER, 1, 6, false", "LEADER, 2, 5, false", "FOLLOWER, 1, 5, false"})
+    void leaderIsCaughtUpAfterApplyingCommitIndexOfItsOwnTerm(Role role, long term, long committed, boolean caughtUp) {
+        replication.setStatus(new ReplicationStatus(1, role, term, 1, committed, committed));
+
+        assertThat(barriers.caughtUpLeader() != null).isEqualTo(caughtUp);
+        assertThat(barriers.stillLeads(1)).isEqualTo(role == Role.LEADER && term == 1);
     }
 
     @Test
