@@ -15,15 +15,21 @@ public final class ProgressLines {
 
     private final OutputForm form;
     private final PrintWriter out;
-    private final boolean interactive = Terminal.isInteractive();
+    private final boolean interactive;
+    private final TransferMeter meter = new TransferMeter();
     private boolean open;
     private long lastNanos;
 
     public ProgressLines(AgentCommand command) {
-        this(command.global.output, command.out());
+        this(command.global.output, command.out(), Terminal.canRedraw());
     }
 
     public ProgressLines(OutputForm form, PrintWriter out) {
+        this(form, out, Terminal.isInteractive());
+    }
+
+    ProgressLines(OutputForm form, PrintWriter out, boolean interactive) {
+        this.interactive = interactive;
         this.form = form;
         this.out = out;
     }
@@ -65,13 +71,25 @@ public final class ProgressLines {
                 out.flush();
             }
         } else if (form != OutputForm.QUIET && interactive) {
-            out.print("\r\u001b[K" + Terminal.inProgress() + text);
+            // Turn line wrapping off for this text. In a narrow terminal, each update would otherwise leave a row on
+            // the screen.
+            out.print("\r\u001b[K\u001b[?7l" + Terminal.inProgress() + text + "\u001b[?7h");
             out.flush();
             open = true;
         } else if (form != OutputForm.QUIET && due()) {
             out.println(Terminal.inProgress() + text);
             out.flush();
         }
+    }
+
+    /**
+     * Reports a transfer as {@link #inProgress} does, with its bytes, rate and remaining time. A terminal also gets a bar, and a pipe or
+     * file a percentage.
+     */
+    public void transferring(String phase, String label, long bytes, long totalBytes) {
+        meter.observe(bytes, totalBytes, System.nanoTime());
+        String share = interactive ? meter.bar(Terminal.hasSymbols()) + " " : meter.percent() + "  ";
+        inProgress(phase, label + " " + share + meter.figures(), bytes, totalBytes);
     }
 
     private boolean due() {

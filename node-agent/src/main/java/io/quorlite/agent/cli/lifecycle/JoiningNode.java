@@ -49,7 +49,7 @@ final class JoiningNode {
     private final BackgroundProcess background;
     private final AdminClient admin;
     private @Nullable NodeStart started;
-    private long copyingSinceNanos;
+    private boolean downloaded; // whether a snapshot has been seen in the staging directory
 
     JoiningNode(AgentCommand command, DataFolder folder, ProgressLines progress, long deadlineNanos) {
         this.command = command;
@@ -172,17 +172,19 @@ final class JoiningNode {
     }
 
     private void show(@Nullable ClusterStatus cluster, @Nullable MemberStatus self) throws IOException {
-        SnapshotProgress snapshot = SnapshotProgress.in(folder.root().resolve("staging"));
-        if (cluster == null || self == null || snapshot.bytes() > 0) {
-            if (snapshot.bytes() > 0) {
-                progress.inProgress(
-                        "snapshot",
-                        copying(snapshot.bytes(), snapshot.totalBytes()),
-                        snapshot.bytes(),
-                        snapshot.totalBytes());
+        SnapshotProgress snapshot = SnapshotProgress.in(folder.staging());
+        if (snapshot.bytes() > 0) {
+            downloaded = true;
+            if (snapshot.bytes() < snapshot.totalBytes()) {
+                progress.transferring("snapshot", "copying data", snapshot.bytes(), snapshot.totalBytes());
             } else {
-                progress.inProgress("waiting", "waiting for the cluster's data", 0, 0);
+                String text = "verifying the data (" + Sizes.format(snapshot.bytes()) + ")";
+                progress.inProgress("snapshot", text, snapshot.bytes(), snapshot.totalBytes());
             }
+            return;
+        }
+        if (cluster == null || self == null) {
+            progress.inProgress("waiting", downloaded ? "loading the data" : "waiting for the cluster's data", 0, 0);
             return;
         }
         long lag = self.lagEntries() == null ? 0 : self.lagEntries();
@@ -193,15 +195,6 @@ final class JoiningNode {
                         : "caught up, waiting for the cluster to assign a role",
                 0,
                 lag);
-    }
-
-    private String copying(long staged, long total) {
-        long now = System.nanoTime();
-        copyingSinceNanos = copyingSinceNanos == 0 ? now : copyingSinceNanos;
-        double seconds = (now - copyingSinceNanos) / 1e9;
-        String text = "copying data " + Sizes.format(staged) + " / " + Sizes.format(total) + "  " + 100 * staged / total
-                + " %";
-        return seconds < 1 ? text : text + "  ETA " + Math.round(seconds * (total - staged) / staged) + " s";
     }
 
     /**

@@ -12,7 +12,12 @@ public final class Terminal {
      * null otherwise, which the launcher script ensures on JDK 22 to 24 too.
      */
     public static boolean isInteractive() {
-        return System.console() != null && !"dumb".equals(System.getenv("TERM"));
+        return System.console() != null && canRedraw();
+    }
+
+    /** Returns whether standard output is a terminal on which a line can be updated in place, even if input is redirected. */
+    public static boolean canRedraw() {
+        return isOutputTerminal() && !"dumb".equals(System.getenv("TERM"));
     }
 
     /**
