@@ -10,6 +10,8 @@ import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.PeerAddress;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -38,6 +40,11 @@ final class Endpoints {
     private static final long NEXT_AFTER_MILLIS = 250;
     private static final int CONNECT_MILLIS_MAX = 5_000;
     private static final int RESPONSE_MILLIS_MAX = 60_000;
+    /**
+     * The TLS handshakes per endpoint. A member closes an unauthenticated connection after ten seconds, or to admit another one. A new
+     * JVM on an overloaded host can need longer for its first handshake, because the handshake loads the TLS classes.
+     */
+    private static final int HANDSHAKES_MAX = 3;
 
     private final List<PeerAddress> endpoints;
     private final List<SpkiPin> pins;
@@ -112,7 +119,7 @@ final class Endpoints {
         }
 
         void start(PeerAddress endpoint) {
-            DaemonThreads.start("join-connect-" + endpoint, () -> done(attempt(endpoint)));
+            DaemonThreads.start("join-connect-" + endpoint, () -> done(attempt(endpoint, 1)));
         }
 
         private synchronized void done(Attempt attempt) {
@@ -143,7 +150,7 @@ final class Endpoints {
         }
     }
 
-    private Attempt attempt(PeerAddress endpoint) {
+    private Attempt attempt(PeerAddress endpoint, int number) {
         PinnedTrust trust = new PinnedTrust(pins, clusterId, clock);
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -152,8 +159,17 @@ final class Endpoints {
             socket.setSoTimeout(RESPONSE_MILLIS_MAX);
             return new Attempt(new Connected(endpoint, socket), null);
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            return new Attempt(null, connectError(endpoint, trust, e));
+            AgentException error = connectError(endpoint, trust, e);
+            boolean retry = number < HANDSHAKES_MAX && error.exitCode() == ExitCode.UNREACHABLE && wasClosed(e);
+            return retry ? attempt(endpoint, number + 1) : new Attempt(null, error);
         }
+    }
+
+    /** Returns whether the endpoint may have closed the connection. False if the endpoint timed out or accepted no connection. */
+    private static boolean wasClosed(Exception failure) {
+        return failure instanceof SSLException
+                || (failure instanceof SocketException
+                        && !(failure instanceof ConnectException || failure instanceof NoRouteToHostException));
     }
 
     private AgentException connectError(PeerAddress endpoint, PinnedTrust trust, Exception failure) {

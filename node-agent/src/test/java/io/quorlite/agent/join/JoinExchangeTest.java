@@ -210,6 +210,30 @@ class JoinExchangeTest {
         assertThat(cluster.admissions.tokens().get(token.id()).uses()).hasSize(1);
     }
 
+    /** A member closes a connection whose handshake is slow, as the first handshake of a new JVM on an overloaded host can be. */
+    @Test
+    void retriesHandshakeThatMemberClosed() throws Exception {
+        Server server = serve(cluster.security.tls(), 0);
+        server.handshakesToClose.set(2);
+        JoinToken token = tokenFor(server.address());
+
+        assertThat(exchange(token).send(at -> n2.request(token), TIMEOUT)).isNotNull();
+
+        assertThat(server.requests).hasSize(1);
+    }
+
+    @Test
+    void failsAsUnreachableAfterThreeClosedHandshakes() throws Exception {
+        Server server = serve(cluster.security.tls(), 0);
+        server.handshakesToClose.set(3);
+        JoinToken token = tokenFor(server.address());
+
+        refused(
+                () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
+                ExitCode.UNREACHABLE,
+                "No member is reachable at the addresses in the token: " + server.address());
+    }
+
     /** Members report that they are busy if dozens of nodes join at once. */
     @Test
     void retriesIfMemberIsBusy() throws Exception {
@@ -336,6 +360,7 @@ class JoinExchangeTest {
         final List<String> requests = new CopyOnWriteArrayList<>();
         final AtomicInteger answersToLose;
         final AtomicInteger timesBusy = new AtomicInteger();
+        final AtomicInteger handshakesToClose = new AtomicInteger();
         final ServerSocket listening;
 
         Server(ServerSocket listening, int answersLost) {
@@ -354,7 +379,9 @@ class JoinExchangeTest {
         void run() {
             while (!listening.isClosed()) {
                 try (SSLSocket socket = (SSLSocket) listening.accept()) {
-                    serve(socket);
+                    if (handshakesToClose.getAndDecrement() <= 0) {
+                        serve(socket);
+                    }
                 } catch (IOException e) {
                     // this connection failed; accept the next one
                 }
