@@ -7,7 +7,6 @@ import io.quorlite.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * that no compaction has passed it. Every version at or below the limit was indexed before the limit became visible.
  */
 public final class KeyIndex {
-    private volatile AtomicReferenceArray<KeyChunk> directory;
+    private volatile ChunkDirectory directory;
 
     /**
      * The key that the writer thread last looked up; {@code foundHistory} caches the result. A typical transaction
@@ -43,7 +42,7 @@ public final class KeyIndex {
 
     /** Creates an index from chunks in key order: either a single empty chunk or any number of non-empty ones. */
     KeyIndex(List<KeyChunk> chunks) {
-        directory = directory(chunks);
+        directory = ChunkDirectory.of(chunks);
         for (KeyChunk chunk : chunks) {
             long versions = 0;
             for (KeyHistory history : chunk.histories()) {
@@ -76,7 +75,7 @@ public final class KeyIndex {
     public void clear() {
         foundKey = null;
         foundHistory = null;
-        directory = directory(List.of(KeyChunk.EMPTY));
+        directory = ChunkDirectory.of(List.of());
         heapBytes.set(0);
     }
 
@@ -99,7 +98,7 @@ public final class KeyIndex {
             found.append(packed, false, createRevision, version);
             return found;
         }
-        AtomicReferenceArray<KeyChunk> chunks = directory;
+        ChunkDirectory chunks = directory;
         int number = chunkOf(chunks, key);
         int at = chunks.get(number).search(key);
         return at < 0
@@ -108,7 +107,7 @@ public final class KeyIndex {
     }
 
     private KeyHistory appendNew(
-            AtomicReferenceArray<KeyChunk> chunks,
+            ChunkDirectory chunks,
             int number,
             int at,
             Bytes key,
@@ -125,7 +124,7 @@ public final class KeyIndex {
     }
 
     private static KeyHistory append(
-            AtomicReferenceArray<KeyChunk> chunks,
+            ChunkDirectory chunks,
             int number,
             int at,
             long packed,
@@ -143,7 +142,7 @@ public final class KeyIndex {
     }
 
     private void insert(
-            AtomicReferenceArray<KeyChunk> chunks,
+            ChunkDirectory chunks,
             int number,
             int at,
             Bytes key,
@@ -165,16 +164,7 @@ public final class KeyIndex {
         } else {
             high = high.with(at - half, key, history, exists, packed);
         }
-        List<KeyChunk> more = new ArrayList<>(chunks.length() + 1);
-        for (int i = 0; i < chunks.length(); i++) {
-            if (i == number) {
-                more.add(low);
-                more.add(high);
-            } else {
-                more.add(chunks.get(i));
-            }
-        }
-        directory = directory(more);
+        directory = chunks.replacing(number, number + 1, List.of(low, high));
     }
 
     /** Returns the metadata of the key's newest version, or null if the key does not exist. Writer thread only. */
@@ -194,7 +184,7 @@ public final class KeyIndex {
 
     /** Returns the versions of {@code key}, or null if there are none. */
     public @Nullable KeyHistory history(Bytes key) {
-        AtomicReferenceArray<KeyChunk> chunks = directory;
+        ChunkDirectory chunks = directory;
         return chunks.get(chunkOf(chunks, key)).history(key);
     }
 
@@ -226,7 +216,7 @@ public final class KeyIndex {
         if (range.isEmpty()) {
             return 0;
         }
-        AtomicReferenceArray<KeyChunk> chunks = directory;
+        ChunkDirectory chunks = directory;
         int first = chunkOf(chunks, range.from());
         Bytes to = range.to();
         int last = to == null ? chunks.length() - 1 : chunkOf(chunks, to);
@@ -248,7 +238,7 @@ public final class KeyIndex {
         if (range.single() || range.isEmpty()) {
             return false;
         }
-        AtomicReferenceArray<KeyChunk> chunks = directory;
+        ChunkDirectory chunks = directory;
         int first = chunkOf(chunks, range.from());
         Bytes to = range.to();
         int last = to == null ? chunks.length() - 1 : chunkOf(chunks, to);
@@ -270,7 +260,7 @@ public final class KeyIndex {
         if (range.isEmpty()) {
             return;
         }
-        AtomicReferenceArray<KeyChunk> chunks = directory;
+        ChunkDirectory chunks = directory;
         int first = chunkOf(chunks, range.from());
         Bytes to = range.to();
         for (int i = first; i < chunks.length(); i++) {
@@ -300,7 +290,7 @@ public final class KeyIndex {
     public @Nullable Bytes compact(@Nullable Bytes after, int keysMax, long compacted, KeyHistory.LongSink dropped) {
         foundKey = null; // the cached key may be removed
         foundHistory = null;
-        AtomicReferenceArray<KeyChunk> chunks = directory;
+        ChunkDirectory chunks = directory;
         int number = after == null ? 0 : chunkAfter(chunks, after);
         int first = number;
         List<KeyChunk> kept = new ArrayList<>();
@@ -330,13 +320,14 @@ public final class KeyIndex {
     }
 
     /**
-     * Returns a copy of the array {@code chunks} in which {@code kept} replaces the same number of chunks, starting at
-     * index {@code first}. Empty chunks are dropped, and neighbours that together fit in half a chunk are merged.
+     * Returns a copy of {@code chunks} in which {@code kept} replaces the same number of chunks, starting at index
+     * {@code first}. Empty chunks are dropped. A kept chunk is merged with a neighbour if both fit in half a chunk.
      */
-    private static AtomicReferenceArray<KeyChunk> replaced(
-            AtomicReferenceArray<KeyChunk> chunks, int first, List<KeyChunk> kept) {
-        List<KeyChunk> fewer = new ArrayList<>(chunks.length());
-        for (int i = 0; i < chunks.length(); i++) {
+    private static ChunkDirectory replaced(ChunkDirectory chunks, int first, List<KeyChunk> kept) {
+        int from = Math.max(0, first - 1);
+        int to = Math.min(chunks.length(), first + kept.size() + 1);
+        List<KeyChunk> fewer = new ArrayList<>(to - from);
+        for (int i = from; i < to; i++) {
             boolean visited = i >= first && i < first + kept.size();
             KeyChunk chunk = visited ? kept.get(i - first) : chunks.get(i);
             int last = fewer.size() - 1;
@@ -346,15 +337,11 @@ public final class KeyIndex {
                 fewer.add(chunk);
             }
         }
-        return directory(fewer.isEmpty() ? List.of(KeyChunk.EMPTY) : fewer);
-    }
-
-    private static AtomicReferenceArray<KeyChunk> directory(List<KeyChunk> chunks) {
-        return new AtomicReferenceArray<>(chunks.toArray(new KeyChunk[0]));
+        return chunks.replacing(from, to, fewer);
     }
 
     /** Returns the index of the last chunk that starts at or before {@code key}, or 0 if there is none. */
-    private static int chunkOf(AtomicReferenceArray<KeyChunk> chunks, Bytes key) {
+    private static int chunkOf(ChunkDirectory chunks, Bytes key) {
         int low = 0;
         int high = chunks.length() - 1;
         while (low < high) {
@@ -373,7 +360,7 @@ public final class KeyIndex {
      * Returns the index of the first chunk that has a key greater than {@code key}, or the number of chunks if there is
      * none.
      */
-    private static int chunkAfter(AtomicReferenceArray<KeyChunk> chunks, Bytes key) {
+    private static int chunkAfter(ChunkDirectory chunks, Bytes key) {
         int number = chunkOf(chunks, key);
         KeyChunk chunk = chunks.get(number);
         boolean reachesBeyond = chunk.size() > 0 && chunk.keys()[chunk.size() - 1].compareTo(key) > 0;
