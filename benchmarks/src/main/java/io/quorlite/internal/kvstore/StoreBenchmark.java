@@ -1,6 +1,7 @@
 package io.quorlite.internal.kvstore;
 
 import io.quorlite.benchmarks.micro.Samples;
+import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.mvcc.LeaseAttachments;
 import io.quorlite.internal.mvcc.RangeEvaluator;
 import io.quorlite.internal.mvcc.TxnEvaluator;
@@ -53,7 +54,7 @@ public class StoreBenchmark {
 
     private SqliteStore open(long hotBytes) {
         try {
-            return SqliteStore.open(folder.resolve("jmh.db"), 2, hotBytes, failure -> {
+            return SqliteStore.open(folder.resolve("jmh.db"), 2, hotBytes, SavedIndex.DATABASE_BYTES_MIN, failure -> {
                 throw new IllegalStateException(failure);
             });
         } catch (IOException e) {

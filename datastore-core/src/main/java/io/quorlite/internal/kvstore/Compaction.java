@@ -1,6 +1,7 @@
 package io.quorlite.internal.kvstore;
 
 import io.quorlite.internal.kvstore.index.KeyIndex;
+import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.kvstore.table.HistoryRow;
 import io.quorlite.internal.kvstore.table.Writer;
 import io.quorlite.internal.storage.sqlite.StorageException;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A sweep has three phases. It collects obsolete revisions from the key index, a bounded number of keys at a time.
  * It deletes their rows in revision order, which empties whole pages instead of touching many. Then it returns free
  * pages to the file system. Progress is not persisted: after a restart the sweep starts over and finds only the
- * remaining rows.
+ * remaining rows. Between two sweeps, the saved index is rewritten if it holds many deleted rows.
  */
 final class Compaction {
     /**
@@ -54,8 +55,15 @@ final class Compaction {
         VACUUM
     }
 
+    /** A callback for each row that a sweep deletes. */
+    interface DeletedRows {
+        void deleted(long packed, long checksum);
+    }
+
     private final Writer writer;
     private final KeyIndex index;
+    private final SavedIndex savedIndex;
+    private final DeletedRows deletedRows;
     private final PreparedStatement neighbours;
     private final PreparedStatement delete;
 
@@ -66,9 +74,11 @@ final class Compaction {
     private int gatheredCount;
     private int deleted;
 
-    Compaction(Writer writer, KeyIndex index) throws SQLException {
+    Compaction(Writer writer, KeyIndex index, SavedIndex savedIndex, DeletedRows deletedRows) throws SQLException {
         this.writer = writer;
         this.index = index;
+        this.savedIndex = savedIndex;
+        this.deletedRows = deletedRows;
         this.neighbours = writer.connection()
                 .prepareStatement(
                         "SELECT revision, checksum FROM history WHERE revision BETWEEN ? AND ? ORDER BY revision");
@@ -76,9 +86,14 @@ final class Compaction {
         this.phase = Phase.IDLE;
     }
 
-    /** Returns whether a compaction still has rows to delete or free pages to release. */
+    /** Returns whether a compaction still has rows to delete, free pages to release or a saved index to rewrite. */
     boolean isPending() {
-        return phase != Phase.IDLE || writer.sweptRevision() < writer.compactRevision();
+        return phase != Phase.IDLE || writer.sweptRevision() < writer.compactRevision() || savedIndex.isRewriteDue();
+    }
+
+    /** Returns whether the next step writes to the database. */
+    boolean writesNext() {
+        return phase == Phase.DELETE || phase == Phase.VACUUM;
     }
 
     /**
@@ -102,7 +117,9 @@ final class Compaction {
     }
 
     private void startRound() {
-        if (isPending()) {
+        if (savedIndex.isRewriteDue()) {
+            savedIndex.rewriteStep(index, writer.size().inUseBytes());
+        } else if (isPending()) {
             target = writer.compactRevision();
             gatheredTo = null;
             phase = Phase.GATHER;
@@ -113,6 +130,7 @@ final class Compaction {
         gatheredTo = index.compact(gatheredTo, rowsMax * KEYS_PER_ROW, target, this::gathered);
         if (gatheredTo == null || gatheredCount >= GATHERED_MAX) {
             Arrays.sort(gathered, 0, gatheredCount);
+            savedIndex.deleting(gathered, gatheredCount, writer.meta().revision());
             phase = Phase.DELETE;
         }
     }
@@ -147,7 +165,9 @@ final class Compaction {
         neighbours.setLong(2, gathered[end - 1]);
         try (ResultSet rows = neighbours.executeQuery()) {
             while (next < end && rows.next() && rows.getLong(1) == gathered[next]) {
-                writer.removed(rows.getLong(2));
+                long checksum = rows.getLong(2);
+                writer.removed(checksum);
+                deletedRows.deleted(gathered[next], checksum);
                 next++;
             }
         }

@@ -3,9 +3,7 @@ package io.quorlite.internal.kvstore;
 import io.quorlite.internal.kvstore.index.IndexBuilder;
 import io.quorlite.internal.kvstore.index.IndexSize;
 import io.quorlite.internal.kvstore.index.KeyIndex;
-import io.quorlite.internal.kvstore.table.HeadScan;
 import io.quorlite.internal.kvstore.table.PositionRow;
-import io.quorlite.internal.kvstore.table.RecordSum;
 import io.quorlite.internal.mvcc.KeyState;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
@@ -15,10 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.sqlite.SQLiteConnection;
 
 /**
- * Rebuilds the key index in one pass over the history, without reading values, and checks that each key's versions are
+ * Builds the key index from the history rows without their values, and checks that each key's versions are
  * consistent. Single use.
  */
 final class IndexLoader {
@@ -37,11 +34,7 @@ final class IndexLoader {
         this.meta = meta;
     }
 
-    KeyIndex load(SQLiteConnection connection, RecordSum sum) {
-        HeadScan.visit(connection, (packed, key, createRevision, version, lease, checksum) -> {
-            sum.add(checksum);
-            add(packed, key, createRevision, version, lease);
-        });
+    KeyIndex build() {
         return index.build();
     }
 
@@ -50,7 +43,8 @@ final class IndexLoader {
         return attachments;
     }
 
-    private void add(long packed, Bytes key, long createRevision, long version, long lease) {
+    /** Adds a row. Rows must arrive in revision order. */
+    void add(long packed, Bytes key, long createRevision, long version, long lease) {
         long main = Revision.mainOf(packed);
         if (main > meta.revision()) {
             throw new CorruptDatabaseException(

@@ -7,13 +7,13 @@ import io.quorlite.internal.kvstore.file.StagedBackup;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.index.KeyIndex;
 import io.quorlite.internal.kvstore.index.RowCache;
+import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.kvstore.table.HistoryHash;
 import io.quorlite.internal.kvstore.table.HistoryHasher;
 import io.quorlite.internal.kvstore.table.HistoryRowReader;
 import io.quorlite.internal.kvstore.table.KeyReads;
 import io.quorlite.internal.kvstore.table.MetaTable;
 import io.quorlite.internal.kvstore.table.PositionRow;
-import io.quorlite.internal.kvstore.table.RecordSum;
 import io.quorlite.internal.kvstore.table.Schema;
 import io.quorlite.internal.kvstore.table.SqliteKeySpace;
 import io.quorlite.internal.kvstore.table.SqliteLeases;
@@ -25,7 +25,6 @@ import io.quorlite.internal.kvstore.table.Writer;
 import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.mvcc.KeySpace;
 import io.quorlite.internal.mvcc.MvccException;
-import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.statemachine.Staging;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.sqlite.Checkpointer;
@@ -120,6 +119,7 @@ public final class SqliteStore implements Store {
 
     private final SqliteDatabase<HistoryRowReader> database;
     private final KeyIndex index;
+    private final SavedIndex savedKeys;
     private final RowCache cache;
     private final UnsavedRows unsaved = new UnsavedRows();
     private final Writer writer;
@@ -150,28 +150,32 @@ public final class SqliteStore implements Store {
 
     private long unsavedBatches; // apply thread only
 
+    /** Held for a slice of the scrub and for a step of a compaction, which deletes the rows that the scrub counts. */
+    private final Object scrubbing = new Object();
+
+    private @Nullable ScrubPass scrub; // guarded by scrubbing
+
     private record Published(StorePosition position, UnsavedRows.View unsaved) {}
 
-    private SqliteStore(SqliteDatabase<HistoryRowReader> database, RowCache cache, Consumer<Throwable> fatal)
+    private SqliteStore(SqliteDatabase<HistoryRowReader> database, SavedIndex savedKeys, RowCache cache, Consumer<Throwable> fatal)
             throws SQLException {
         this.database = database;
+        this.savedKeys = savedKeys;
         this.cache = cache;
         PositionRow meta = MetaTable.read(database.writer());
-        RecordSum sum = new RecordSum();
-        IndexLoader loader = new IndexLoader(meta);
-        this.index = loader.load(database.writer(), sum);
-        this.loadedAttachments = loader.attachments();
-        this.loadedLeases = SqliteLeases.load(database.writer(), sum);
-        this.loadedRecords = SqliteRecords.load(database.writer(), sum);
-        sum.verify(meta);
+        this.writer = new Writer(database.writer(), meta);
+        LoadedStore loaded = LoadedStore.from(database.writer(), meta, writer.size().inUseBytes(), savedKeys);
+        this.index = loaded.index();
+        this.loadedAttachments = loaded.attachments();
+        this.loadedLeases = loaded.leases();
+        this.loadedRecords = loaded.records();
         this.published = new Published(StorePosition.of(meta), unsaved.view());
         this.savedIndex = meta.appliedIndex();
-        this.writer = new Writer(database.writer(), meta);
-        this.keySpace = new SqliteKeySpace(writer, index, cache, unsaved);
+        this.keySpace = new SqliteKeySpace(writer, index, cache, unsaved, (packed, key, createRevision, version, lease, checksum) -> savedKeys.written(writer.size().inUseBytes(), packed, key, createRevision, version, lease, checksum));
         this.leases = new SqliteLeases(writer);
         this.records = new SqliteRecords(writer);
         this.staging = new SqliteStaging(writer);
-        this.compaction = new Compaction(writer, index);
+        this.compaction = new Compaction(writer, index, savedKeys, this::rowDeleted);
         this.defragmenter = new PageDefragmenter(writer);
         this.checkpointer = new Checkpointer(database, () -> savedIndex, fatal);
         log.info(
@@ -180,11 +184,11 @@ public final class SqliteStore implements Store {
                 meta.compactRevision(),
                 meta.appliedIndex(),
                 meta.appliedTerm(),
-                sum.records());
+                meta.records());
     }
 
     /**
-     * Opens the database, creating it if necessary, and rebuilds the key index.
+     * Opens the database, creating it if necessary, and loads the key index.
      *
      * @param file the database file; its directory must exist, and this process must have exclusive access
      * @param readConnections the maximum number of concurrent reads; further reads wait
@@ -192,23 +196,27 @@ public final class SqliteStore implements Store {
      * @throws CorruptDatabaseException if any record that is read is corrupt
      */
     public static SqliteStore open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
-        return open(file, readConnections, ROW_CACHE_BYTES, fatal);
+        return open(file, readConnections, ROW_CACHE_BYTES, SavedIndex.DATABASE_BYTES_MIN, fatal);
     }
 
     /**
      * Opens the database with a row cache of the given size.
      *
      * @param cacheBytes the maximum size of the row cache
+     * @param savedIndexFromBytes the bytes in use from which the database has a saved index
      */
-    static SqliteStore open(Path file, int readConnections, long cacheBytes, Consumer<Throwable> fatal)
+    static SqliteStore open(Path file, int readConnections, long cacheBytes, long savedIndexFromBytes, Consumer<Throwable> fatal)
             throws IOException {
         SqliteDatabase<HistoryRowReader> database = openLoaded(file, readConnections);
+        SavedIndex savedKeys = new SavedIndex(file, savedIndexFromBytes);
         try {
-            return new SqliteStore(database, new RowCache(cacheBytes), fatal);
+            return new SqliteStore(database, savedKeys, new RowCache(cacheBytes), fatal);
         } catch (SQLException e) {
+            savedKeys.abandon();
             database.abandon();
             throw StorageException.of("loading " + file, e);
         } catch (RuntimeException e) {
+            savedKeys.abandon();
             database.abandon();
             throw e;
         }
@@ -232,6 +240,7 @@ public final class SqliteStore implements Store {
             return database;
         }
         database.close();
+        new SavedIndex(file).discard();
         StagedBackup.load(file, staging);
         return SqliteDatabase.open(file, Schema.TABLES, readConnections);
     }
@@ -392,9 +401,21 @@ public final class SqliteStore implements Store {
     @Override
     public boolean compactStep(int rowsMax) {
         save();
-        boolean done = compaction.step(rowsMax);
-        checkpointer.batchCommitted(rowsMax, (long) rowsMax * DatabasePages.BYTES / 4);
+        boolean writes = compaction.writesNext();
+        boolean done;
+        synchronized (scrubbing) {
+            done = compaction.step(rowsMax);
+        }
+        if (writes) {
+            checkpointer.batchCommitted(rowsMax, (long) rowsMax * DatabasePages.BYTES / 4);
+        }
         return done;
+    }
+
+    private void rowDeleted(long packed, long checksum) {
+        if (scrub != null) {
+            scrub.deleted(packed, checksum);
+        }
     }
 
     @Override
@@ -507,22 +528,12 @@ public final class SqliteStore implements Store {
 
     @Override
     public long verify(long from, int rowsMax, long bytesMax) {
-        long[] seen = new long[3]; // row count, byte count, packed revision of the last row
-        long last = Revision.lastOf(position().revision()); // later rows were only just written, so they are skipped
-        database.readers().read(rows -> {
-            seen[0] = 0;
-            seen[1] = 0;
-            seen[2] = 0;
-            rows.history(from, last, row -> {
-                KeyValue keyValue = row.withValue();
-                seen[0]++;
-                seen[1] += keyValue.key().length() + keyValue.value().length();
-                seen[2] = row.packed();
-                return seen[0] < rowsMax && seen[1] < bytesMax;
-            });
-            return true;
-        });
-        return seen[0] < rowsMax && seen[1] < bytesMax ? 0 : seen[2] + 1;
+        synchronized (scrubbing) {
+            if (from == 0 || scrub == null) {
+                scrub = new ScrubPass(database);
+            }
+            return scrub.slice(from, rowsMax, bytesMax);
+        }
     }
 
     @Override
@@ -596,11 +607,21 @@ public final class SqliteStore implements Store {
     /**
      * Verifies {@code copy} and durably replaces {@code file} with it. A crash leaves either the old database or the
      * new one. Both paths must be on the same file system, and the store on {@code file} must be closed or abandoned.
+     * The verification writes the saved index, so that opening the new database does not read its rows again.
      */
     public static CopiedDatabase install(Path copy, Path file, Throttle throttle) throws IOException {
-        CopiedDatabase verified = CopyVerifier.verify(copy, throttle);
-        DatabaseFiles.replace(copy.toAbsolutePath(), file.toAbsolutePath());
-        return verified;
+        SavedIndex savedKeys = new SavedIndex(file);
+        savedKeys.discard();
+        long bytes = Files.size(copy);
+        try {
+            CopiedDatabase verified = CopyVerifier.verify(copy, throttle, (packed, key, createRevision, version, lease, checksum) -> savedKeys.scanned(bytes, packed, key, createRevision, version, lease, checksum));
+            savedKeys.close();
+            DatabaseFiles.replace(copy.toAbsolutePath(), file.toAbsolutePath());
+            return verified;
+        } catch (IOException | RuntimeException e) {
+            savedKeys.discard();
+            throw e;
+        }
     }
 
     /**
@@ -614,6 +635,7 @@ public final class SqliteStore implements Store {
             abandon();
             throw e;
         }
+        savedKeys.close();
         checkpointer.close();
         database.close();
         index.clear();
@@ -626,6 +648,7 @@ public final class SqliteStore implements Store {
     @Override
     public void abandon() {
         writer.abandon();
+        savedKeys.abandon();
         checkpointer.close();
         database.abandon();
         index.clear();

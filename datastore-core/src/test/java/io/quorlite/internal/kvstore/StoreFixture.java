@@ -1,5 +1,6 @@
 package io.quorlite.internal.kvstore;
 
+import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.mvcc.KeySpace;
 import io.quorlite.internal.mvcc.KeyState;
 import io.quorlite.internal.mvcc.Revision;
@@ -21,25 +22,32 @@ public final class StoreFixture implements AutoCloseable {
     public SqliteStore store;
 
     private final long rowCacheBytes;
+    private final long savedIndexFromBytes;
 
     public StoreFixture(Path file) {
-        this(file, 4L << 20);
+        this(file, 4L << 20, SavedIndex.DATABASE_BYTES_MIN);
     }
 
-    private StoreFixture(Path file, long rowCacheBytes) {
+    private StoreFixture(Path file, long rowCacheBytes, long savedIndexFromBytes) {
         this.file = file;
         this.rowCacheBytes = rowCacheBytes;
+        this.savedIndexFromBytes = savedIndexFromBytes;
         this.store = open();
     }
 
     /** Creates a fixture without a row cache, so that every row is read from the database. */
     public static StoreFixture withoutRowCache(Path file) {
-        return new StoreFixture(file, 0);
+        return new StoreFixture(file, 0, SavedIndex.DATABASE_BYTES_MIN);
     }
 
-    private SqliteStore open() {
+    /** Creates a fixture whose database has a saved index from {@code databaseBytes} in use. */
+    static StoreFixture withSavedIndexFrom(Path file, long databaseBytes) {
+        return new StoreFixture(file, 0, databaseBytes);
+    }
+
+    SqliteStore open() {
         try {
-            return SqliteStore.open(file, 2, rowCacheBytes, fatal::add);
+            return SqliteStore.open(file, 2, rowCacheBytes, savedIndexFromBytes, fatal::add);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -3,6 +3,7 @@ package io.quorlite.internal.backup.changes;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.replication.CommittedEntry;
 import java.io.IOException;
@@ -34,6 +35,7 @@ public final class LoggedData {
             });
             OfflineReplica.sweep(state);
         }
+        new SavedIndex(copy).discard();
         if (failure.get() != null) {
             throw new IOException("cannot write " + copy, failure.get());
         }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.kvstore.file;
 
+import io.quorlite.internal.kvstore.table.HeadScan;
 import io.quorlite.internal.kvstore.table.HistoryRowReader;
 import io.quorlite.internal.kvstore.table.MetaTable;
 import io.quorlite.internal.kvstore.table.RecordSum;
@@ -12,6 +13,7 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,8 @@ import java.sql.SQLException;
 
 /** Verifies the integrity of a copy of the key-value database file, such as a snapshot or backup. Stateless. */
 public final class CopyVerifier {
+    private static final HeadScan.Visitor IGNORE = (packed, key, createRevision, version, lease, checksum) -> {};
+
     private CopyVerifier() {}
 
     /**
@@ -46,9 +50,14 @@ public final class CopyVerifier {
      * @throws CorruptDatabaseException if a check fails
      */
     public static CopiedDatabase verify(Path copy, Throttle throttle) throws IOException {
+        return verify(copy, throttle, IGNORE);
+    }
+
+    /** Verifies a copy like {@link #verify(Path, Throttle)}, and passes each history row to {@code rows}. */
+    public static CopiedDatabase verify(Path copy, Throttle throttle, HeadScan.Visitor rows) throws IOException {
         CopiedDatabase metadata = readMetadata(copy);
         try (Connection connection = DatabaseCopies.open(copy, throttle)) {
-            verify(connection);
+            verify(connection, rows);
         } catch (SQLException e) {
             throw StorageException.of("verifying the database copy " + copy, e);
         }
@@ -62,9 +71,14 @@ public final class CopyVerifier {
      * @throws CorruptDatabaseException if a check fails
      */
     public static void verify(Connection connection) throws SQLException {
+        verify(connection, IGNORE);
+    }
+
+    private static void verify(Connection connection, HeadScan.Visitor rows) throws SQLException {
         RecordSum sum = new RecordSum();
         new HistoryRowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
-            row.withValue();
+            KeyValue kv = row.withValue();
+            rows.head(row.packed(), kv.key(), kv.createRevision(), kv.version(), kv.lease(), row.checksum());
             sum.add(row.checksum());
             return true;
         });

@@ -31,8 +31,12 @@ public final class Checksum {
 
     /** Returns the checksum of a history row. */
     public long ofRow(long packed, KeyValue kv) {
-        int value = ofValue(kv.value());
-        return join(ofHead(packed, kv.key(), kv.createRevision(), kv.version(), kv.lease(), value), value);
+        return ofRow(packed, kv.key(), kv.createRevision(), kv.version(), kv.lease(), ofValue(kv.value()));
+    }
+
+    /** Returns the checksum of a history row whose value has the CRC {@code valueCrc}, the checksum's lower half. */
+    public long ofRow(long packed, Bytes key, long createRevision, long version, long lease, int valueCrc) {
+        return join(ofHead(packed, key, createRevision, version, lease, valueCrc), valueCrc);
     }
 
     /** Returns whether all columns of a row except the value match the stored checksum. */

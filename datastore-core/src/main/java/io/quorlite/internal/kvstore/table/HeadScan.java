@@ -1,23 +1,26 @@
 package io.quorlite.internal.kvstore.table;
 
+import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.mvcc.Bytes;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Locale;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.core.Codes;
 import org.sqlite.core.CoreStatement;
 import org.sqlite.core.DB;
 
 /**
- * Reads and verifies all history rows, without their values.
+ * Reads and verifies history rows, without their values.
  *
- * <p>This scan dominates startup time and runs before the JIT compiler has warmed up. It therefore reads columns
+ * <p>Without a saved index, this scan dominates startup time, and it runs before the JIT compiler has warmed up. It therefore reads columns
  * through the driver's low-level SQLite interface, because JDBC would allocate an object per column. Single use.
  */
 public final class HeadScan {
     private static final String QUERY =
-            "SELECT revision, key, create_revision, version, lease, checksum FROM history ORDER BY revision";
+            "SELECT revision, key, create_revision, version, lease, checksum FROM history"
+ + " WHERE revision BETWEEN %d AND %d ORDER BY revision";
 
     private final Checksum checksum = new Checksum();
     private final Visitor visitor;
@@ -28,11 +31,25 @@ public final class HeadScan {
 
     /** Visits all rows in revision order. */
     public static void visit(SQLiteConnection connection, Visitor visitor) {
-        try (PreparedStatement query = connection.prepareStatement(QUERY)) {
+        visit(connection, Long.MIN_VALUE, Long.MAX_VALUE, visitor);
+    }
+
+    /** Visits the rows from the packed revision {@code from} to {@code to} inclusive, in revision order. */
+    public static void visit(SQLiteConnection connection, long from, long to, Visitor visitor) {
+        try (PreparedStatement query = connection.prepareStatement(String.format(Locale.ROOT, QUERY, from, to))) {
             HeadScan scan = new HeadScan(visitor);
             ((CoreStatement) query).pointer.safeRunConsume(scan::run);
         } catch (SQLException e) {
             throw StorageException.of("scanning the history", e);
+        }
+    }
+
+    /** Returns whether the history has a row at the packed revision {@code packed}. */
+    public static boolean exists(SQLiteConnection connection, long packed) {
+        try {
+            return SqliteDatabase.queryLong(connection, "SELECT count(*) FROM history WHERE revision = " + packed) > 0;
+        } catch (SQLException e) {
+            throw StorageException.of("looking up a row of the history", e);
         }
     }
 

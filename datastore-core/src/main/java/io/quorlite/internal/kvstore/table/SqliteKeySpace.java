@@ -25,16 +25,19 @@ public final class SqliteKeySpace implements KeySpace {
     private final KeyIndex index;
     private final RowCache cache;
     private final UnsavedRows unsaved;
+    private final HeadScan.Visitor appended;
     private final KeyReads reads;
     private final PreparedStatement insert;
     private long lastPacked;
     private long writtenBytes;
 
-    public SqliteKeySpace(Writer writer, KeyIndex index, RowCache cache, UnsavedRows unsaved) throws SQLException {
+    /** @param appended receives each new row */
+    public SqliteKeySpace(Writer writer, KeyIndex index, RowCache cache, UnsavedRows unsaved, HeadScan.Visitor appended) throws SQLException {
         this.writer = writer;
         this.index = index;
         this.cache = cache;
         this.unsaved = unsaved;
+        this.appended = appended;
         // No compaction check is needed: compactions run on this same thread.
         this.reads = new KeyReads(index, cache, new HistoryRowReader(writer.connection()), revision -> {});
         this.insert = prepareInsert(writer.connection());
@@ -93,6 +96,7 @@ public final class SqliteKeySpace implements KeySpace {
         insert(packed, kv, checksum);
         writer.added(checksum, kv.key().length() + kv.value().length());
         unsaved.add(packed, kv);
+        appended.head(packed, kv.key(), kv.createRevision(), kv.version(), kv.lease(), checksum);
         KeyHistory history = index.append(kv.key(), packed, kv.isTombstone(), kv.createRevision(), kv.version());
         if (!kv.isTombstone()) {
             cache.put(history, packed, kv);

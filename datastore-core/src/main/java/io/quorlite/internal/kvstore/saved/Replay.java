@@ -1,0 +1,49 @@
+package io.quorlite.internal.kvstore.saved;
+
+import io.quorlite.internal.kvstore.table.HeadScan;
+import io.quorlite.mvcc.Bytes;
+import org.sqlite.SQLiteConnection;
+
+/**
+ * Turns the saved heads into the database's rows: skips the heads of deleted rows, and first scans the rows that were
+ * written while the store was too small for a saved index. Single use.
+ */
+final class Replay implements HeadScan.Visitor {
+    private final SQLiteConnection connection;
+    private final long[] deleted;
+    private final HeadScan.Visitor rows;
+    private int nextDeleted;
+    private long heads;
+    private long last = -1;
+
+    /** @param deleted the packed revisions of the deleted rows, sorted */
+    Replay(SQLiteConnection connection, long[] deleted, HeadScan.Visitor rows) {
+        this.connection = connection;
+        this.deleted = deleted;
+        this.rows = rows;
+    }
+
+    @Override
+    public void head(long packed, Bytes key, long createRevision, long version, long lease, long checksum) {
+        if (heads++ == 0) {
+            HeadScan.visit(connection, Long.MIN_VALUE, packed - 1, rows);
+        }
+        last = packed;
+        while (nextDeleted < deleted.length && deleted[nextDeleted] < packed) {
+            nextDeleted++;
+        }
+        if (nextDeleted == deleted.length || deleted[nextDeleted] != packed) {
+            rows.head(packed, key, createRevision, version, lease, checksum);
+        }
+    }
+
+    /** Returns the number of saved heads so far, including those of deleted rows. */
+    long heads() {
+        return heads;
+    }
+
+    /** Returns the lowest packed revision that is not covered by the heads so far. */
+    long next() {
+        return heads == 0 ? Long.MIN_VALUE : last + 1;
+    }
+}
