@@ -58,6 +58,23 @@ public class TransactionRunnerTest {
     }
 
     @Test
+    void misspelledTransactionControlIsSyntaxErrorAsInSqlite() throws Exception {
+        assertThatThrownBy(() -> run(one, "BEGIN IMEDIATE")).hasMessage("near \"IMEDIATE\": syntax error");
+        assertThat(one.inTransaction()).isFalse();
+
+        run(one, "begin /* a comment */ exclusive transaction named;");
+        run(one, "INSERT INTO u VALUES (1)");
+        run(one, "SAVEPOINT s");
+        run(one, "INSERT INTO u VALUES (2)");
+        assertThatThrownBy(() -> run(one, "ROLLBACK s")).hasMessage("near \"s\": syntax error");
+        assertThatThrownBy(() -> run(one, "COMMIT TRANSACTION a b")).hasMessage("near \"b\": syntax error");
+        run(one, "ROLLBACK TRANSACTION named TO s");
+        run(one, "END TRANSACTION");
+
+        assertThat(run(two, "SELECT group_concat(x) FROM u")).isEqualTo("1");
+    }
+
+    @Test
     void transactionReadsSnapshotAndItsOwnWrites() throws Exception {
         run(one, "BEGIN");
         assertThat(run(one, "SELECT b FROM t WHERE a = 1")).isEqualTo("10");
