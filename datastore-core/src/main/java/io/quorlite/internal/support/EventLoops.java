@@ -6,6 +6,8 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.internal.ThreadExecutorMap;
+import java.util.concurrent.ThreadFactory;
 
 /** Creates Netty event loops on daemon threads. */
 public final class EventLoops {
@@ -13,9 +15,17 @@ public final class EventLoops {
 
     /** Starts event loops for epoll channels if {@link Epoll#isAvailable}, and for NIO channels otherwise. */
     public static EventLoopGroup start(int threads, String name) {
+        return start(threads, new DefaultThreadFactory(name, true));
+    }
+
+    /** Starts event loops as {@link #start(int, String)} does, and makes each a {@link RequestLoop}. */
+    public static EventLoopGroup startForRequests(int threads, String name) {
+        ThreadFactory named = new DefaultThreadFactory(name, true);
+        return start(threads, body -> named.newThread(() -> RequestLoop.run(ThreadExecutorMap::currentExecutor, body)));
+    }
+
+    private static EventLoopGroup start(int threads, ThreadFactory factory) {
         return new MultiThreadIoEventLoopGroup(
-                threads,
-                new DefaultThreadFactory(name, true),
-                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                threads, factory, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 }

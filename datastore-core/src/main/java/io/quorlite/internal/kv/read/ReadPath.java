@@ -17,6 +17,7 @@ import io.quorlite.internal.mvcc.RangeEvaluator;
 import io.quorlite.internal.mvcc.ResultMemory;
 import io.quorlite.internal.mvcc.TxnEvaluator;
 import io.quorlite.internal.mvcc.TxnValidator;
+import io.quorlite.internal.support.RequestLoop;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.InvalidRequestException;
 import io.quorlite.mvcc.KeyRange;
@@ -53,6 +54,7 @@ public final class ReadPath {
     private final ReadOutcomes outcomes;
     private final OperationMetrics operations;
     private final SmallReads small;
+    private final LoopBarriers loopBarriers;
     private final ResultMemory results;
 
     /**
@@ -74,6 +76,7 @@ public final class ReadPath {
         this.results = new ResultMemory(heap.resultBytes());
         this.outcomes = new ReadOutcomes(fatal);
         this.small = new SmallReads(state, threads.reads(), readThreads, outcomes);
+        this.loopBarriers = new LoopBarriers(barriers::pass);
     }
 
     public CompletableFuture<RangeResult> range(Op.Range range, ReadLevel level, Caller caller) {
@@ -210,8 +213,9 @@ public final class ReadPath {
 
     /**
      * Runs a single-key or count read. It runs on the calling thread if it needs neither another member nor the disk,
-     * which is faster than a thread handoff. A read that must wait for a Raft read index runs on the read pool, so that
-     * it does not delay the Raft thread that delivers the index.
+     * which is faster than a thread handoff. A read that must wait for a Raft read index never runs on the Raft thread
+     * that delivers the index. It returns to its {@link RequestLoop}, which has to wake up for the response anyway, or
+     * else runs on the read pool.
      *
      * @param newestOf the key, if the read is for the latest version of a single key; otherwise null
      */
@@ -219,17 +223,27 @@ public final class ReadPath {
             ReadLevel level, @Nullable Bytes newestOf, Function<KeySpace, T> evaluation) {
         CompletableFuture<T> result = new CompletableFuture<>();
         if (level == ReadLevel.LINEARIZABLE) {
+            Executor loop = RequestLoop.current();
+            if (loop != null) {
+                loopBarriers.add(loop, result, () -> readHereOrQueue(newestOf, evaluation, result));
+                return result;
+            }
             CompletableFuture<Void> barrier = barriers.pass();
             if (!barrier.isDone() || barrier.isCompletedExceptionally()) {
                 after(barrier, result, () -> small.add(newestOf, evaluation, result));
                 return result;
             }
         }
+        readHereOrQueue(newestOf, evaluation, result);
+        return result;
+    }
+
+    private <T> void readHereOrQueue(
+            @Nullable Bytes newestOf, Function<KeySpace, T> evaluation, CompletableFuture<T> result) {
         outcomes.complete(result, () -> state.tryUse(store -> store.readInMemory(evaluation)));
         if (!result.isDone()) {
             small.add(newestOf, evaluation, result);
         }
-        return result;
     }
 
     /**

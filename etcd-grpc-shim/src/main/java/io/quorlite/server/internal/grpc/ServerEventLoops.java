@@ -26,7 +26,9 @@ record ServerEventLoops(boolean epoll, EventLoopGroup acceptor, EventLoopGroup w
     static ServerEventLoops open() {
         int workers = Runtime.getRuntime().availableProcessors();
         return new ServerEventLoops(
-                Epoll.isAvailable(), EventLoops.start(1, "client-accept"), EventLoops.start(workers, "client-io"));
+                Epoll.isAvailable(),
+                EventLoops.start(1, "client-accept"),
+                EventLoops.startForRequests(workers, "client-io"));
     }
 
     /**
