@@ -90,6 +90,14 @@ public interface Replication extends AutoCloseable {
     }
 
     /**
+     * Returns whether this member's fsyncs and round trips take a millisecond or less. A proposal then loses little time
+     * if it waits for an earlier one to commit. Does not block.
+     */
+    default boolean commitsQuickly() {
+        return false;
+    }
+
+    /**
      * Sets the source of this member's status, which other members fetch with {@link #statusOf}. The application
      * chooses the format.
      *

@@ -1,15 +1,20 @@
 package io.quorlite.internal.raft;
 
-import io.quorlite.internal.raft.jraft.EngineNode;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.quorlite.internal.raft.ForwardedProposals.Forwarded;
+import io.quorlite.internal.raft.jraft.DirectAppends;
 import io.quorlite.internal.raft.jraft.ProposalRejection;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.state.PeerResponse.Outcome;
 import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.raft.transport.FrameBody;
 import io.quorlite.internal.raft.transport.PeerKinds;
 import io.quorlite.internal.raft.transport.PeerReply;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerUnavailableException;
+import io.quorlite.internal.raft.transport.ReplyListener;
 import io.quorlite.replication.ProposalListener;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationException.Kind;
@@ -27,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * number and size of in-flight proposals. Thread-safe.
  *
  * <p>A forwarded proposal is encoded as {@code term (8) entry}. The leader accepts it only in that term, and responds
- * once it has applied or rejected the entry, or the outcome is unknown.
+ * if it has rejected the entry or the outcome is unknown. The follower sees a success in its own log, so the leader
+ * confirms a success only to a follower of release 0.3, which waits for that.
  */
 final class Proposals {
     /** Receives the outcome of one proposal. Called on any thread; must not block. */
@@ -39,7 +45,8 @@ final class Proposals {
         void unknown(ReplicationException reason);
     }
 
-    private final Node node;
+    private final DirectAppends appends;
+    private final ForwardedProposals forwarded = new ForwardedProposals(this::release);
     private final Leadership leadership;
     private final @Nullable PeerTransport transport;
     private final Duration forwardTimeout;
@@ -50,7 +57,7 @@ final class Proposals {
     private long bytes;
 
     Proposals(Node node, Leadership leadership, @Nullable PeerTransport transport, RaftConfig config) {
-        this.node = node;
+        this.appends = new DirectAppends(node, transport == null ? null : transport.eventLoop());
         this.leadership = leadership;
         this.transport = transport;
         this.forwardTimeout = config.forwardTimeout();
@@ -98,6 +105,11 @@ final class Proposals {
         append(entry, term, new RemoteCompletion(reply));
     }
 
+    /** Receives each committed entry before this member applies it. Called on the apply thread. */
+    void committed(byte[] entry) {
+        forwarded.committed(entry);
+    }
+
     private void proposeHere(byte[] entry, ProposalListener listener, long term) {
         listener.sent(term); // first, because the entry may be applied before append() returns
         append(entry, term, new LocalCompletion(listener));
@@ -108,7 +120,7 @@ final class Proposals {
             completion.refused(overloaded());
             return;
         }
-        EngineNode.propose(node, new Task(ByteBuffer.wrap(entry), new AppendClosure(completion, entry.length), term));
+        appends.propose(new Task(ByteBuffer.wrap(entry), new AppendClosure(completion, entry.length), term));
     }
 
     private void forward(PeerTransport to, byte[] entry, ProposalListener listener, Leadership.View leader) {
@@ -121,32 +133,12 @@ final class Proposals {
                 .put(entry)
                 .array();
         listener.sent(leader.term());
-        to.call(leader.leaderId(), PeerKinds.PROPOSE, request, forwardTimeout).whenComplete((reply, error) -> {
-            release(entry.length);
-            if (error == null) {
-                report(listener, PeerResponse.decode(reply));
-            } else {
-                reportLost(listener, error);
-            }
-        });
-    }
-
-    private static void report(ProposalListener listener, PeerResponse response) {
-        switch (response.outcome()) {
-            case DONE -> {} // the proposer sees success when it applies the entry
-            case REFUSED -> listener.refused(response.reason());
-            case UNKNOWN -> listener.unknown(response.reason());
-        }
-    }
-
-    private static void reportLost(ProposalListener listener, Throwable error) {
-        ReplicationException reason = PeerResponse.reason(error);
-        Throwable cause = error.getCause() == null ? error : error.getCause();
-        if (cause instanceof PeerUnavailableException lost && lost.kind() == PeerUnavailableException.Kind.UNSENT) {
-            listener.refused(reason);
-        } else {
-            listener.unknown(reason);
-        }
+        to.call(
+                leader.leaderId(),
+                PeerKinds.PROPOSE,
+                FrameBody.of(request),
+                forwardTimeout.toNanos(),
+                new ForwardListener(forwarded.add(entry), listener));
     }
 
     private synchronized boolean acquire(int length) {
@@ -171,6 +163,52 @@ final class Proposals {
 
     private static ReplicationException notLeader(String detail) {
         return new ReplicationException(Kind.NOT_LEADER, "not the leader " + detail);
+    }
+
+    /** Reports the failure of a forwarded proposal, unless this member has already seen its entry committed. */
+    private static final class ForwardListener implements ReplyListener {
+        private final Forwarded proposal;
+        private final ProposalListener listener;
+
+        ForwardListener(Forwarded proposal, ProposalListener listener) {
+            this.proposal = proposal;
+            this.listener = listener;
+        }
+
+        @Override
+        public boolean infersSuccess() {
+            return true;
+        }
+
+        @Override
+        public boolean hasSucceeded() {
+            return proposal.hasEnded();
+        }
+
+        @Override
+        public void replied(ByteBuf payload) {
+            if (!proposal.end()) {
+                return;
+            }
+            PeerResponse response = PeerResponse.decode(ByteBufUtil.getBytes(payload));
+            switch (response.outcome()) {
+                case DONE -> {} // from a leader of release 0.3; the proposer sees success when it applies the entry
+                case REFUSED -> listener.refused(response.reason());
+                case UNKNOWN -> listener.unknown(response.reason());
+            }
+        }
+
+        @Override
+        public void failed(PeerUnavailableException failure) {
+            if (!proposal.end()) {
+                return;
+            }
+            if (failure.kind() == PeerUnavailableException.Kind.UNSENT) {
+                listener.refused(PeerResponse.reason(failure));
+            } else {
+                listener.unknown(PeerResponse.reason(failure));
+            }
+        }
     }
 
     private static final class LocalCompletion implements Completion {
@@ -203,7 +241,7 @@ final class Proposals {
 
         @Override
         public void applied() {
-            reply.send(PeerResponse.done(new byte[0]));
+            reply.confirm(PeerResponse.done(new byte[0]));
         }
 
         @Override

@@ -92,6 +92,7 @@ final class RaftMember {
     private final PeerId self;
     private final ObservedLogStorage log;
     private final Durations syncs;
+    private final CommitSpeed commitSpeed;
     private final EngineNode engine;
     private final Node node;
     private final @Nullable PeerTransport transport;
@@ -136,6 +137,7 @@ final class RaftMember {
         this.transport = network == null ? null : network.transport();
         this.log = log;
         this.syncs = segments.syncs();
+        this.commitSpeed = new CommitSpeed(syncs);
         long selfId = config.self().id();
         this.self = PeerIds.of(selfId);
         this.timer = thread("raft-timer");
@@ -194,7 +196,18 @@ final class RaftMember {
         EngineOptions.set(options, config, initial);
         options.setServiceFactory(new NodeStorage(log, votes, store));
         ReplicaStateMachine stateMachine = new ReplicaStateMachine(
-                replica, leadership, membership, log, store, notifier, failures, timer, selfId, node, snapshots);
+                replica,
+                leadership,
+                membership,
+                log,
+                store,
+                notifier,
+                failures,
+                timer,
+                selfId,
+                node,
+                snapshots,
+                proposals);
         options.setFsm(stateMachine);
         this.stalls = new StallMonitor(
                 config,
@@ -445,15 +458,22 @@ final class RaftMember {
         return progress.of(membership.members());
     }
 
-    ReplicationCounts counts() {
-        List<PeerCounts> peers = transport == null
+    boolean commitsQuickly() {
+        return commitSpeed.isQuick(peerCounts());
+    }
+
+    private List<PeerCounts> peerCounts() {
+        return transport == null
                 ? List.of()
                 : transport.counts(membership.members().stream()
                         .map(Member::id)
                         .filter(id -> id != config.self().id())
                         .toList());
+    }
+
+    ReplicationCounts counts() {
         long entries = log.getLastLogIndex() - log.getFirstLogIndex() + 1;
-        return new ReplicationCounts(syncs, Math.max(0, entries), snapshots.isHeld(), peers);
+        return new ReplicationCounts(syncs, Math.max(0, entries), snapshots.isHeld(), peerCounts());
     }
 
     /** Returns the SOFAJRaft node, for tests that simulate an interrupted membership change. */

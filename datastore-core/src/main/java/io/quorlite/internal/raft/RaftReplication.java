@@ -364,6 +364,12 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
+    public boolean commitsQuickly() {
+        RaftMember running = member;
+        return running != null && running.commitsQuickly();
+    }
+
+    @Override
     public boolean announce() {
         RaftMember running = member;
         if (!config.networked() || running == null || running.failed()) {

@@ -64,6 +64,7 @@ final class ReplicaStateMachine implements StateMachine {
     private final long selfId;
     private final Node node;
     private final Snapshots snapshots;
+    private final Proposals proposals;
 
     private final List<CommittedEntry> batch = new ArrayList<>();
     private final List<Closure> closures = new ArrayList<>();
@@ -82,7 +83,8 @@ final class ReplicaStateMachine implements StateMachine {
             ScheduledExecutorService timer,
             long selfId,
             Node node,
-            Snapshots snapshots) {
+            Snapshots snapshots,
+            Proposals proposals) {
         this.replica = replica;
         this.leadership = leadership;
         this.membership = membership;
@@ -94,6 +96,7 @@ final class ReplicaStateMachine implements StateMachine {
         this.selfId = selfId;
         this.node = node;
         this.snapshots = snapshots;
+        this.proposals = proposals;
     }
 
     /** Returns the counter of the batches that are passed to the replica. */
@@ -129,6 +132,7 @@ final class ReplicaStateMachine implements StateMachine {
     private void take(Iterator entries) throws IOException {
         long index = entries.getIndex();
         byte[] data = bytes(entries.getData());
+        proposals.committed(data);
         if (MemberRegistry.isEntry(data)) {
             // Apply a member registry entry even if the database is already past its index: the database may come from
             // another member's snapshot, and our registry may still lack the change.

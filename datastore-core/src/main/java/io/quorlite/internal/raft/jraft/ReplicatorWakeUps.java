@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Several members in one process can share this pool, so the event loop is chosen by the calling thread. A
  * transport's event loop uses itself. A thread that SOFAJRaft created while starting a member uses the event loop of
- * that member's transport.
+ * that member's transport. Any other thread that appends entries names the loop for that time ({@link DirectAppends}),
+ * so that replication never runs on a client's event loop.
  */
 final class ReplicatorWakeUps extends ThreadPoolExecutor {
     /**
@@ -34,6 +35,7 @@ final class ReplicatorWakeUps extends ThreadPoolExecutor {
     static final String OF_LOG_MANAGER = LogManager.class.getPackageName() + ".impl.LogManagerImpl";
 
     private static final InheritableThreadLocal<@Nullable EventExecutor> MEMBERS_LOOP = new InheritableThreadLocal<>();
+    private static final ThreadLocal<@Nullable EventExecutor> APPENDERS_LOOP = new ThreadLocal<>();
     private static final Set<String> GROUPS = ConcurrentHashMap.newKeySet();
 
     /** Gives access to SOFAJRaft's default pool. */
@@ -62,6 +64,15 @@ final class ReplicatorWakeUps extends ThreadPoolExecutor {
         }
     }
 
+    /** Sends the notifications of the calling thread's appends to {@code loop}, until {@link #endAppend}. */
+    static void beginAppend(@Nullable EventExecutor loop) {
+        APPENDERS_LOOP.set(loop);
+    }
+
+    static void endAppend() {
+        APPENDERS_LOOP.set(null); // cheaper than a removal, since the thread will append again
+    }
+
     @Override
     public Future<?> submit(Runnable task) {
         EventExecutor loop = task.getClass().getName().startsWith(OF_LOG_MANAGER) ? loop() : null;
@@ -82,6 +93,10 @@ final class ReplicatorWakeUps extends ThreadPoolExecutor {
     }
 
     private static @Nullable EventExecutor loop() {
+        EventExecutor named = APPENDERS_LOOP.get();
+        if (named != null) {
+            return named;
+        }
         EventExecutor current = ThreadExecutorMap.currentExecutor();
         return current != null ? current : MEMBERS_LOOP.get();
     }

@@ -26,6 +26,12 @@ final class Frame {
     /** The flag of a control frame whose payload is the next part of a larger frame, including that frame's header. */
     static final int FRAGMENT = 8;
 
+    /**
+     * The flag of a request whose sender learns of a success in another way, and needs a response only after a failure.
+     * Release 0.3 ignores the flag, and always responds.
+     */
+    static final int SUCCESS_IMPLIED = 16;
+
     static final int FAILURE_UNHANDLED = 1;
     static final int FAILURE_OVERLOADED = 2;
     static final int FAILURE_FAILED = 3;

@@ -104,6 +104,10 @@ final class OutboundQueue {
             discard();
             return;
         }
+        long received = calls.forgetSucceeded();
+        if (window != null) {
+            window.received(received);
+        }
         writeBulk();
         for (Entry entry = queue.poll(); entry != null; entry = queue.poll()) {
             if (entry.urgent || window == null) {

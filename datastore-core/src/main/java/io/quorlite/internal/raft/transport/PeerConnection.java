@@ -138,7 +138,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         long requestId = nextRequestId.getAndIncrement();
         ByteBuf frame;
         try {
-            frame = encode(kind, 0, requestId, body, frameBytes);
+            frame = encode(kind, listener.infersSuccess() ? Frame.SUCCESS_IMPLIED : 0, requestId, body, frameBytes);
         } catch (RuntimeException e) {
             calls.release();
             throw e;
@@ -288,7 +288,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         } else if (kind == PeerKinds.CONTROL) {
             reply(kind, Frame.REPLY, requestId, FrameBody.of(new byte[0]));
         } else {
-            sinks.accept(new InboundRequest(this, kind, requestId, (flags & Frame.ONE_WAY) != 0), kind, payload);
+            sinks.accept(new InboundRequest(this, kind, requestId, flags), kind, payload);
         }
     }
 

@@ -5,6 +5,11 @@ public interface PeerReply {
     /** Sends the response, unless the request was one-way or its connection is closed. */
     void send(byte[] payload);
 
+    /** Sends the response to a successful request, unless the caller {@linkplain ReplyListener#infersSuccess infers it}. */
+    default void confirm(byte[] payload) {
+        send(payload);
+    }
+
     /** Reports that the request failed. The caller sees an unknown outcome with this message. */
     void fail(String message);
 }

@@ -31,6 +31,7 @@ final class PendingCalls {
     private final int callsMax;
     private final AtomicInteger outstanding = new AtomicInteger();
     private final LongObjectMap<PendingCall> written = new LongObjectHashMap<>();
+    private final List<PendingCall> inferred = new ArrayList<>(); // written calls that may succeed without a response
     private long pausedNanos;
     private @Nullable Future<?> expiry;
     private long expiryNanos; // when the next scan for timed-out calls is due
@@ -59,7 +60,30 @@ final class PendingCalls {
     void written(PendingCall call) {
         call.deadlineNanos = now() + call.timeoutNanos;
         written.put(call.requestId, call);
+        if (call.listener.infersSuccess()) {
+            inferred.add(call);
+        }
         scheduleExpiry(call.deadlineNanos);
+    }
+
+    /**
+     * Ends the calls that have succeeded without a response. Returns the highest position in the {@link SendWindow} at
+     * which one of their requests ends, or 0.
+     */
+    long forgetSucceeded() {
+        long position = 0;
+        for (int i = inferred.size() - 1; i >= 0; i--) {
+            PendingCall call = inferred.get(i);
+            if (!written.containsKey(call.requestId)) {
+                inferred.remove(i);
+            } else if (call.listener.hasSucceeded()) {
+                inferred.remove(i);
+                written.remove(call.requestId);
+                release();
+                position = Math.max(position, call.position);
+            }
+        }
+        return position;
     }
 
     /** Postpones all deadlines by the time that a part of a response took to arrive. */
@@ -105,6 +129,7 @@ final class PendingCalls {
     void connectionLost() {
         List<PendingCall> lost = new ArrayList<>(written.values());
         written.clear();
+        inferred.clear();
         if (expiry != null) {
             expiry.cancel(false); // the task would retain the connection until its deadline
             expiry = null;
@@ -152,7 +177,11 @@ final class PendingCalls {
     }
 
     private void fail(PendingCall call, Reason reason, String message) {
-        finish(() -> call.listener.failed(new PeerUnavailableException(reason, message)));
+        finish(() -> {
+            if (!call.listener.hasSucceeded()) {
+                call.listener.failed(new PeerUnavailableException(reason, message));
+            }
+        });
     }
 
     /** Ends a call and runs its callback. An exception from the callback must not affect other calls. */

@@ -2,7 +2,10 @@ package io.quorlite.internal.raft.transport;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 
-/** Receives the outcome of a call. Exactly one method is called, once, usually on the event loop; neither may block. */
+/**
+ * Receives the outcome of a call. Either {@link #replied} or {@link #failed} is called, once, unless the call
+ * {@linkplain #hasSucceeded succeeds without a response}. Methods usually run on the event loop, and must not block.
+ */
 public interface ReplyListener {
     /**
      * Receives the response.
@@ -12,6 +15,22 @@ public interface ReplyListener {
     void replied(ByteBuf payload);
 
     void failed(PeerUnavailableException failure);
+
+    /**
+     * Returns whether the caller learns of a success in another way, so that the peer need not {@linkplain
+     * PeerReply#confirm confirm} it. The result must not change.
+     */
+    default boolean infersSuccess() {
+        return false;
+    }
+
+    /**
+     * Returns whether a caller that {@link #infersSuccess} knows by now that the peer has handled the request. The
+     * connection polls this method before it writes, and then forgets the call. Polling spares the event loop a wake-up.
+     */
+    default boolean hasSucceeded() {
+        return false;
+    }
 
     /**
      * Returns whether the request, which still waits in the send queue of a slow link, should fail as unsent.

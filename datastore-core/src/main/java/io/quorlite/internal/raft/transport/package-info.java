@@ -24,7 +24,7 @@
  *
  * <p>Kind 0 belongs to the transport. The peer echoes an empty request of that kind: a ping has the request id 0, and
  * a marker has its position in the {@code SendWindow}. After an extension, a large frame may be sent as the payloads of
- * consecutive fragments, between which other frames can pass.
+ * consecutive fragments, between which other frames can pass. {@code Frame} lists the flags.
  */
 @NullMarked
 package io.quorlite.internal.raft.transport;

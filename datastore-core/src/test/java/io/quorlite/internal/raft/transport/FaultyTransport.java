@@ -98,6 +98,16 @@ public final class FaultyTransport extends PeerTransport {
             }
         }
 
+        @Override
+        public boolean infersSuccess() {
+            return listener.infersSuccess();
+        }
+
+        @Override
+        public boolean hasSucceeded() {
+            return listener.hasSucceeded();
+        }
+
         private void tell(ByteBuf payload) {
             if (told.compareAndSet(false, true)) {
                 listener.replied(payload);
