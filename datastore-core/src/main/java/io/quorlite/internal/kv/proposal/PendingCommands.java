@@ -155,6 +155,10 @@ final class PendingCommands {
         return waiting.isEmpty() ? null : waiting.firstEntry().getValue();
     }
 
+    int waitingCount() {
+        return waiting.size();
+    }
+
     long waitingBytes() {
         return waitingBytes;
     }

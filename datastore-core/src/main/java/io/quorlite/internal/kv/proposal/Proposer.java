@@ -10,6 +10,7 @@ import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.proposal.PendingCommands.Pending;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.internal.support.RequestLoop;
 import io.quorlite.replication.ProposalListener;
 import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationException;
@@ -17,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +30,9 @@ import org.slf4j.LoggerFactory;
  * Proposes commands to the Raft log and completes their futures when they are applied.
  *
  * <p>Queued commands are batched into one entry. There is no batching timer: a command is sent immediately if fewer
- * than {@link #IN_FLIGHT_MAX} entries are in flight, and otherwise when one of them is applied. The caller of
- * {@link #propose} or the apply thread does the sending, one thread at a time, so commands are sent in arrival order.
+ * than {@link #IN_FLIGHT_MAX} entries are in flight and the {@link BatchingPolicy} agrees, and otherwise when one of them
+ * is applied. A {@link RequestLoop} first reads the other requests that have arrived. The caller of {@link #propose} or
+ * the apply thread does the sending, one thread at a time, so commands are sent in arrival order.
  *
  * <p>A command that never entered a log is resent until its deadline, or rejected. The outcome of a sent command is
  * unknown until it is applied. If an entry of a later term is applied first, the command has failed, because terms
@@ -78,7 +82,9 @@ public final class Proposer {
 
     private final Object lock = new Object();
     private final PendingCommands pending = new PendingCommands();
+    private final BatchingPolicy batching = new BatchingPolicy();
     private long lastSequence;
+    private long judgedSequence; // lastSequence when the speed of commits was last queried
     private long appliedTerm;
     private int inFlight;
     private boolean leaderless; // no leader took an entry; sending pauses until one is known
@@ -146,8 +152,21 @@ public final class Proposer {
             added = new Pending(new Proposal(id, command), resend, bytes, operations, now + timeoutNanos, graceNanos);
             pending.add(added);
         }
-        send();
+        sendAfterArrivedRequests();
         return added.result;
+    }
+
+    private void sendAfterArrivedRequests() {
+        Executor loop = RequestLoop.current();
+        if (loop == null) {
+            send();
+            return;
+        }
+        try {
+            loop.execute(this::send);
+        } catch (RejectedExecutionException e) {
+            send(); // the loop is shutting down
+        }
     }
 
     /**
@@ -210,8 +229,9 @@ public final class Proposer {
         send();
     }
 
-    /** Fails the commands whose deadline has passed. Call it periodically. */
+    /** Fails the commands whose deadline has passed, and adapts the batching. Call it periodically. */
     public void expire() {
+        adaptBatching();
         boolean transferring = isTransferring();
         List<Runnable> completions = new ArrayList<>();
         synchronized (lock) {
@@ -222,6 +242,19 @@ public final class Proposer {
         }
         completions.forEach(Runnable::run);
         send();
+    }
+
+    private void adaptBatching() {
+        synchronized (lock) {
+            if (judgedSequence == lastSequence) {
+                return; // an idle member skips the query
+            }
+            judgedSequence = lastSequence;
+        }
+        boolean quickly = replication.commitsQuickly();
+        synchronized (lock) {
+            batching.setCommitsQuickly(quickly);
+        }
     }
 
     /** Returns whether bulk data is moving on a link to another member; see {@link Replication#isTransferring}. */
@@ -370,12 +403,17 @@ public final class Proposer {
     /** Builds the next entry to send. If none can be sent, clears {@code sending} and returns null. */
     private @Nullable Entry next() {
         synchronized (lock) {
-            if (stopped != null || leaderless || inFlight >= IN_FLIGHT_MAX || !pending.hasWaiting()) {
+            if (stopped != null
+                    || leaderless
+                    || inFlight >= IN_FLIGHT_MAX
+                    || !pending.hasWaiting()
+                    || batching.shouldWait(pending.waitingCount(), pending.waitingBytes(), nanoClock.getAsLong())) {
                 sending = false;
                 return null;
             }
             Entry entry = new Entry(pending.gather(ENTRY_OPERATIONS_MAX, ENTRY_BYTES_MAX));
             inFlight++;
+            batching.sent(entry.commands.size(), nanoClock.getAsLong());
             return entry;
         }
     }
@@ -495,6 +533,7 @@ public final class Proposer {
             if (holdsSlot) {
                 holdsSlot = false;
                 inFlight--;
+                batching.finished(commands.size());
             }
         }
     }
