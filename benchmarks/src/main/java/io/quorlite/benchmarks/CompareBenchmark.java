@@ -3,6 +3,8 @@ package io.quorlite.benchmarks;
 import io.quorlite.benchmarks.headline.Headline;
 import io.quorlite.benchmarks.headline.HeadlineScenario;
 import io.quorlite.benchmarks.headline.HeadlineSettings;
+import io.quorlite.benchmarks.headline.HeadlineSettings.LargeData;
+import io.quorlite.benchmarks.headline.IdleWear;
 import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.report.MarkdownTable;
 import io.quorlite.benchmarks.report.Reports;
@@ -15,11 +17,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -38,10 +42,15 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Measures Quorlite and etcd side by side.",
-            "Without --nodes and --rows, runs the headline benchmark: Kubernetes' requests from etcd's Go client, on three nodes with mutual TLS. That takes about 8 minutes for each pair, and needs Go and openssl."
+            "Without --nodes and --rows, runs the headline benchmark: Kubernetes' requests from etcd's Go client, on three nodes with mutual TLS. That takes about 12 minutes for each pair, and needs Go and openssl."
         })
 public final class CompareBenchmark implements Callable<Integer> {
     private static final int SCALE_KEYS = 2_000_000;
+    private static final int WEAR_MINUTES = 15;
+
+    /** The launcher's variables that change the results, and so belong to the recorded command line. */
+    private static final List<String> LAUNCHER_VARIABLES =
+            List.of("NODE_AGENT_PROFILE", "NODE_AGENT_HEAP", "NODE_AGENT_JAVA_OPTIONS");
 
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
@@ -57,13 +66,31 @@ public final class CompareBenchmark implements Callable<Integer> {
                     "Selects a variant of the headline benchmark: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private HeadlineScenario scenario = HeadlineScenario.HEADLINE;
 
-    @Option(names = "--kine", description = "Sets the kine executable, which --scenario kine requires.")
+    @Option(
+            names = "--kine",
+            description = "Sets the kine executable, which --scenario kine requires and --scenario wear accepts.")
     private @Nullable Path kine;
 
     @Option(
             names = "--kube-apiserver",
-            description = "Sets the executable for --scenario apiserver (default: the one on the path).")
+            description =
+                    "Sets the executable for --scenario apiserver or wear (default: the one on the path). For wear,"
+                            + " kube-controller-manager and kube-scheduler must be beside it.")
     private Path apiServer = Path.of("kube-apiserver");
+
+    @Option(names = "--without-etcd", description = "Leaves etcd out, so that only Quorlite is measured.")
+    private boolean withoutEtcd;
+
+    @Option(
+            names = "--members",
+            description = "Sets the size of the cluster before the join, for --scenario scale or join (default:"
+                    + " ${DEFAULT-VALUE}).")
+    private int members = 3;
+
+    @Option(
+            names = "--value-bytes",
+            description = "Sets the size of a value, for --scenario scale or join (default: ${DEFAULT-VALUE}).")
+    private int valueBytes = 4_000;
 
     /** The etcd that the launcher found. Without any etcd, only Quorlite is measured. */
     @Option(names = "--default-etcd", hidden = true)
@@ -113,7 +140,7 @@ public final class CompareBenchmark implements Callable<Integer> {
             names = "--keys",
             defaultValue = "10000",
             description =
-                    "Sets the number of keys that the workloads use (default: ${DEFAULT-VALUE}; with --scenario scale: "
+                    "Sets the number of keys that the workloads use (default: ${DEFAULT-VALUE}; with --scenario scale or join: "
                             + SCALE_KEYS + ").")
     private int keys;
 
@@ -121,7 +148,8 @@ public final class CompareBenchmark implements Callable<Integer> {
             names = "--minutes",
             defaultValue = "3",
             description = "Sets how many minutes the light load of the 'ordinary day' benchmark runs before it is"
-                    + " measured (default: ${DEFAULT-VALUE}).")
+                    + " measured (default: ${DEFAULT-VALUE}), or how long --scenario wear counts (default: "
+                    + WEAR_MINUTES + ").")
     private double minutes;
 
     @Option(names = "--large", description = "Also measures throughput, startup time and memory with a million keys.")
@@ -154,21 +182,21 @@ public final class CompareBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        checkOptions();
-        if (scenario == HeadlineScenario.SCALE && !arguments().hasMatchedOption("--keys")) {
+        if (hasLargeData() && !arguments().hasMatchedOption("--keys")) {
             keys = SCALE_KEYS;
         }
-        if (etcd == null) {
+        if (isWear() && !arguments().hasMatchedOption("--minutes")) {
+            minutes = WEAR_MINUTES;
+        }
+        checkOptions();
+        if (etcd == null && !withoutEtcd && scenario != HeadlineScenario.KINE) {
             etcd = defaultEtcd;
         }
         Path data = directory == null
                 ? root.resolve(
                         "benchmarks/target/compare-" + ProcessHandle.current().pid())
                 : directory;
-        Path baseline = scenario == HeadlineScenario.KINE ? kine : etcd;
-        String versions = (baseline == null ? "no etcd" : version(baseline))
-                + (scenario == HeadlineScenario.APISERVER ? ", " + version(apiServer) : "");
-        BenchmarkEnvironment environment = BenchmarkEnvironment.now(commandLine(), versions);
+        BenchmarkEnvironment environment = BenchmarkEnvironment.now(commandLine(), versions());
         List<Row> seen = new ArrayList<>();
         Files.createDirectories(data);
         try {
@@ -178,8 +206,15 @@ public final class CompareBenchmark implements Callable<Integer> {
                 seen.add(row);
             };
             if (isHeadline()) {
-                HeadlineSettings settings = new HeadlineSettings(scenario, launcher(), baseline, apiServer, keys);
-                Headline.prepare(root.resolve("benchmarks"), settings, data).run(pairs, finished);
+                HeadlineSettings settings = new HeadlineSettings(
+                        scenario,
+                        launcher(),
+                        etcd,
+                        kine,
+                        apiServer,
+                        new LargeData(members, keys, valueBytes),
+                        Duration.ofMinutes((long) minutes));
+                new Headline(root.resolve("benchmarks"), settings, data).run(pairs, finished);
             } else {
                 ComparisonSettings settings =
                         new ComparisonSettings(nodes, rows, pairs, seconds, warmUpSeconds, keys, minutes, large);
@@ -212,19 +247,42 @@ public final class CompareBenchmark implements Callable<Integer> {
         return !arguments().hasMatchedOption("--nodes") && !arguments().hasMatchedOption("--rows");
     }
 
+    private boolean hasLargeData() {
+        return scenario == HeadlineScenario.SCALE || scenario == HeadlineScenario.JOIN;
+    }
+
+    private boolean isWear() {
+        return scenario == HeadlineScenario.WEAR;
+    }
+
+    private boolean hasApiServer() {
+        return scenario == HeadlineScenario.APISERVER || isWear();
+    }
+
     /** Rejects the options that the selected benchmark would ignore. */
     private void checkOptions() {
-        for (String option : List.of("--seconds", "--warm-up", "--minutes", "--large")) {
+        for (String option : List.of("--seconds", "--warm-up", "--large")) {
             allowOnlyIf(!isHeadline(), option, "with --nodes or --rows");
         }
-        allowOnlyIf(
-                !isHeadline() || scenario == HeadlineScenario.SCALE,
-                "--keys",
-                "with --nodes, --rows or --scenario scale");
+        allowOnlyIf(!isHeadline() || isWear(), "--minutes", "with --nodes, --rows or --scenario wear");
+        allowOnlyIf(!isHeadline() || hasLargeData(), "--keys", "with --nodes, --rows, or --scenario scale or join");
+        for (String option : List.of("--members", "--value-bytes")) {
+            allowOnlyIf(hasLargeData(), option, "with --scenario scale or join");
+        }
         allowOnlyIf(isHeadline(), "--scenario", "without --nodes and --rows");
-        allowOnlyIf(scenario == HeadlineScenario.KINE, "--kine", "with --scenario kine");
-        allowOnlyIf(scenario != HeadlineScenario.KINE, "--etcd", "without --scenario kine");
-        allowOnlyIf(scenario == HeadlineScenario.APISERVER, "--kube-apiserver", "with --scenario apiserver");
+        allowOnlyIf(scenario == HeadlineScenario.KINE || isWear(), "--kine", "with --scenario kine or wear");
+        allowOnlyIf(
+                scenario != HeadlineScenario.KINE && !withoutEtcd,
+                "--etcd",
+                "without --scenario kine and --without-etcd");
+        allowOnlyIf(hasApiServer(), "--kube-apiserver", "with --scenario apiserver or wear");
+        if (members < 1) {
+            throw usageError("--members is " + members + "; use 1 or more");
+        }
+        long period = IdleWear.COMPACTION_INTERVAL.toMinutes();
+        if (isWear() && (minutes <= 0 || minutes % period != 0)) {
+            throw usageError("--minutes must cover whole compaction intervals; use a positive multiple of " + period);
+        }
         if (scenario == HeadlineScenario.KINE && kine == null) {
             throw usageError("--scenario kine needs a kine executable; add --kine PATH");
         }
@@ -241,13 +299,39 @@ public final class CompareBenchmark implements Callable<Integer> {
     }
 
     private String commandLine() {
-        String common = "compare" + (nodeAgent == null ? "" : " --node-agent " + nodeAgent) + " --pairs " + pairs;
+        String variables = LAUNCHER_VARIABLES.stream()
+                .filter(name -> System.getenv(name) != null)
+                .map(name -> name + "='" + System.getenv(name) + "' ")
+                .collect(Collectors.joining());
+        String common =
+                variables + "compare" + (nodeAgent == null ? "" : " --node-agent " + nodeAgent) + " --pairs " + pairs;
         if (isHeadline()) {
-            return common + " --scenario " + scenario + (scenario == HeadlineScenario.SCALE ? " --keys " + keys : "");
+            return common + " --scenario " + scenario
+                    + (hasLargeData()
+                            ? " --members " + members + " --keys " + keys + " --value-bytes " + valueBytes
+                            : "")
+                    + (isWear() ? " --minutes " + (long) minutes : "");
         }
         return String.format(
                 "%s --nodes %d --rows '%s' --seconds %s --keys %d --minutes %s%s",
                 common, nodes, String.join(";", rows), seconds, keys, minutes, large ? " --large" : "");
+    }
+
+    private String versions() throws IOException {
+        List<String> versions = new ArrayList<>();
+        if (etcd != null) {
+            versions.add(version(etcd));
+        }
+        if (kine != null) {
+            versions.add(version(kine));
+        }
+        if (versions.isEmpty()) {
+            versions.add("no etcd");
+        }
+        if (hasApiServer()) {
+            versions.add(version(apiServer));
+        }
+        return String.join(", ", versions);
     }
 
     private String version(Path program) throws IOException {

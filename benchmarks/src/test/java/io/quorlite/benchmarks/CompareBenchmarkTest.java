@@ -21,6 +21,13 @@ class CompareBenchmarkTest {
         "--kine kine, --kine does not apply",
         "--kube-apiserver server, --kube-apiserver does not apply",
         "--scenario kine --kine kine --etcd etcd, --etcd does not apply",
+        "--scenario edge --members 1, --members does not apply",
+        "--value-bytes 100, --value-bytes does not apply",
+        "--scenario join --minutes 5, --minutes does not apply",
+        "--scenario join --members 0, use 1 or more",
+        "--scenario wear --minutes 7, multiple of 5",
+        "--etcd etcd --without-etcd, --etcd does not apply",
+        "--scenario wear --kube-apiserver ./missing, install the program",
         "--scenario kine, add --kine PATH",
         "--scenario apiserver --kube-apiserver ./missing, install the program"
     })

@@ -124,7 +124,7 @@ public final class ContinuousCost implements Callable<Integer> {
                         "%10.0f %10.0f %6.1f%% %11.1f%%%n",
                         off.perSecond, on.perSecond, lost.get(pair), on.backupCpuPercent);
             }
-            say("throughput lost: %s; the goal is less than 5%%%n", summary(lost));
+            say("throughput lost: %s%n", summary(lost));
             say("the backup threads' share of the nodes' CPU time: %s%n", summary(shares));
         }
     }

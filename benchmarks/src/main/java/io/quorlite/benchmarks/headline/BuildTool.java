@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Runs the programs that prepare the benchmark: {@code go} and {@code openssl}. */
+/** Runs the programs that prepare the benchmark: {@code go}, {@code openssl} and the tools for file systems. */
 final class BuildTool {
     private BuildTool() {}
 

@@ -4,10 +4,12 @@ import io.quorlite.benchmarks.servers.Scratch;
 import io.quorlite.benchmarks.servers.ServerProcess;
 import io.quorlite.benchmarks.servers.ServerUsage;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A cluster that is configured with etcd's flags. The program is etcd or Quorlite's {@code etcd} command, so both
@@ -26,6 +28,10 @@ final class EtcdCommandCluster implements TlsCluster {
     record Delays(Duration network, Duration fsync) {
         static final Delays NONE = new Delays(Duration.ZERO, Duration.ZERO);
         static final Delays EDGE = new Delays(Duration.ofMillis(2), Duration.ofMillis(5));
+
+        List<String> tracer() {
+            return fsync.isZero() ? List.of() : ServerProcess.delayingSyncs(fsync);
+        }
     }
 
     private record NodePorts(String name, int client, int peer, int advertisedPeer) {}
@@ -33,16 +39,38 @@ final class EtcdCommandCluster implements TlsCluster {
     private final Path program;
     private final Path directory;
     private final int size;
-    private final Delays delays;
+    private final Duration networkDelay;
+    private final Path data;
+    private final List<String> tracer;
+    private final List<String> flags;
     private final List<NodePorts> nodes = new ArrayList<>();
     private final List<ServerProcess> processes = new ArrayList<>();
     private final List<DelayProxy> proxies = new ArrayList<>();
 
     EtcdCommandCluster(Path program, Path directory, int size, Delays delays) {
+        this(program, directory, size, delays.network(), directory, delays.tracer(), List.of());
+    }
+
+    private EtcdCommandCluster(
+            Path program,
+            Path directory,
+            int size,
+            Duration networkDelay,
+            Path data,
+            List<String> tracer,
+            List<String> flags) {
         this.program = program;
         this.directory = directory.toAbsolutePath();
         this.size = size;
-        this.delays = delays;
+        this.networkDelay = networkDelay;
+        this.data = data.toAbsolutePath();
+        this.tracer = tracer;
+        this.flags = flags;
+    }
+
+    /** Returns one node with additional {@code flags}, whose data directory is on {@code disk}. */
+    static EtcdCommandCluster singleNode(Path program, Path directory, MeteredDisk disk, String... flags) {
+        return new EtcdCommandCluster(program, directory, 1, Duration.ZERO, disk.path(), disk.tracer(), List.of(flags));
     }
 
     @Override
@@ -71,8 +99,8 @@ final class EtcdCommandCluster implements TlsCluster {
     private NodePorts nextNode() throws IOException, InterruptedException {
         int peer = Scratch.freePort();
         int advertised = peer;
-        if (!delays.network().isZero()) {
-            DelayProxy proxy = new DelayProxy(peer, delays.network());
+        if (!networkDelay.isZero()) {
+            DelayProxy proxy = new DelayProxy(peer, networkDelay);
             proxies.add(proxy);
             advertised = proxy.listen();
         }
@@ -82,7 +110,6 @@ final class EtcdCommandCluster implements TlsCluster {
     private Duration startStoppedNodes(String clusterState) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         int first = processes.size();
-        List<String> tracer = delays.fsync().isZero() ? List.of() : ServerProcess.delayingSyncs(delays.fsync());
         for (NodePorts node : nodes.subList(first, nodes.size())) {
             List<String> command = new ArrayList<>(tracer);
             command.addAll(command(node, clusterState));
@@ -105,7 +132,7 @@ final class EtcdCommandCluster implements TlsCluster {
         List<String> command = new ArrayList<>(List.of(
                 program.toString(),
                 "--name=" + node.name(),
-                "--data-dir=" + directory.resolve(node.name()),
+                "--data-dir=" + data.resolve(node.name()),
                 "--listen-client-urls=" + url(node.client()),
                 "--advertise-client-urls=" + url(node.client()),
                 "--listen-peer-urls=" + url(node.peer()),
@@ -121,7 +148,25 @@ final class EtcdCommandCluster implements TlsCluster {
                     prefix + "cert-file=" + pki().resolve("client.crt"),
                     prefix + "key-file=" + pki().resolve("client.key")));
         }
+        command.addAll(flags);
         return command;
+    }
+
+    /** Returns the size of the first node's key-value database file. */
+    long databaseBytes() throws IOException {
+        return Files.size(firstNodePath("db/quorlite.db", "member/snap/db"));
+    }
+
+    /** Returns the size of the files of the first node's Raft log. */
+    long logBytes() throws IOException {
+        try (Stream<Path> files = Files.list(firstNodePath("raft/log", "member/wal"))) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+
+    private Path firstNodePath(String ours, String etcd) {
+        Path node = data.resolve(nodes.get(0).name());
+        return node.resolve(Files.exists(node.resolve(ours)) ? ours : etcd);
     }
 
     private EtcdEndpoint endpoint(int node) {

@@ -12,6 +12,7 @@ import io.quorlite.etcd.proto.rpc.MemberAddRequest;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -19,12 +20,13 @@ import java.util.function.Consumer;
 
 /** The client port of a server on loopback, for the calls that set a benchmark up. */
 record EtcdEndpoint(ServerProcess server, int port, Path pki) {
-    /** Long enough for a new member to receive a snapshot of 8 GB. */
-    private static final Duration RETRY_TIME_MAX = Duration.ofMinutes(20);
+    /** Long enough for a new member to receive a snapshot of 20 GB. */
+    private static final Duration RETRY_TIME_MAX = Duration.ofMinutes(60);
 
     private static final long RETRY_MILLIS = 100;
     private static final long CALL_SECONDS = 10;
     private static final long READ_SECONDS = 1;
+    private static final long REVISION_SECONDS = 60;
     private static final ByteString KEY = ByteString.copyFromUtf8("/ready");
 
     /** Waits until the server has responded to a linearizable read, which shows that it has caught up. */
@@ -69,7 +71,24 @@ record EtcdEndpoint(ServerProcess server, int port, Path pki) {
                         .memberAdd(add));
     }
 
+    /** Returns the current revision of {@code cluster}, which must listen on 127.0.0.1. */
+    static long revision(TlsCluster cluster) throws IOException {
+        ManagedChannel channel = connect(URI.create(cluster.endpoints().get(0)).getPort(), cluster.pki());
+        try {
+            return keys(channel, REVISION_SECONDS)
+                    .range(RangeRequest.newBuilder().setKey(KEY).build())
+                    .getHeader()
+                    .getRevision();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
     private ManagedChannel connect() throws IOException {
+        return connect(port, pki);
+    }
+
+    private static ManagedChannel connect(int port, Path pki) throws IOException {
         return Grpc.newChannelBuilderForAddress(
                         "127.0.0.1",
                         port,

@@ -22,26 +22,21 @@ import java.util.function.Consumer;
 public final class Headline {
     private static final int ABORT_SECONDS_MAX = 120;
 
-    private final Path generator;
+    private final Path benchmarks;
     private final HeadlineSettings settings;
     private final Path directory;
     private final Map<String, Row> rows = new LinkedHashMap<>();
 
-    private Headline(Path generator, HeadlineSettings settings, Path directory) {
-        this.generator = generator;
-        this.settings = settings;
-        this.directory = directory;
-    }
-
     /**
-     * Builds the load generator.
+     * Creates the benchmark.
      *
      * @param benchmarks the directory of the benchmarks module
      * @param directory receives the nodes' data, which is deleted after each cluster's run
      */
-    public static Headline prepare(Path benchmarks, HeadlineSettings settings, Path directory)
-            throws IOException, InterruptedException {
-        return new Headline(StorageLoad.build(benchmarks), settings, directory);
+    public Headline(Path benchmarks, HeadlineSettings settings, Path directory) {
+        this.benchmarks = benchmarks;
+        this.settings = settings;
+        this.directory = directory;
     }
 
     /**
@@ -50,6 +45,13 @@ public final class Headline {
      * @param finished receives the rows at the end; after a failure, with the samples taken until then
      */
     public void run(int pairs, Consumer<Row> finished) throws IOException, InterruptedException {
+        if (settings.scenario() == HeadlineScenario.WEAR) {
+            measure(
+                    new IdleWear(settings, directory.resolve("wear"), pairs),
+                    wear -> wear.measure().forEach(finished));
+            return;
+        }
+        Path generator = StorageLoad.build(benchmarks);
         try {
             for (int pair = 0; pair < pairs; pair++) {
                 List<Kind> order = new ArrayList<>(List.of(Kind.QUORLITE));
@@ -57,7 +59,7 @@ public final class Headline {
                     order.add(pair % 2 == 0 ? 1 : 0, Kind.ETCD);
                 }
                 for (Kind kind : order) {
-                    runScenario(kind);
+                    runScenario(kind, generator);
                 }
             }
         } finally {
@@ -65,17 +67,24 @@ public final class Headline {
         }
     }
 
-    private void runScenario(Kind kind) throws IOException, InterruptedException {
+    private void runScenario(Kind kind, Path generator) throws IOException, InterruptedException {
         boolean ours = kind == Kind.QUORLITE;
         Path program = ours ? settings.etcdCommand() : Objects.requireNonNull(settings.baseline());
         Path data = directory.resolve("cluster");
         HeadlineMeter meter = new HeadlineMeter(
                 generator, kind, ours ? "Quorlite" : settings.scenario().baselineName(), rows);
         switch (settings.scenario()) {
-            case HEADLINE -> measure(usualCluster(kind, program, data), meter::headline);
+            case HEADLINE ->
+                measure(
+                        usualCluster(kind, program, data),
+                        cluster -> meter.memoryAround(cluster, HeadlineStep.SCHEDULE));
+            case MEMORY ->
+                measure(usualCluster(kind, program, data), cluster -> meter.memoryAround(cluster, HeadlineStep.MEMORY));
             case KINE ->
                 measure(
-                        ours ? new EtcdCommandCluster(program, data, 1, Delays.NONE) : new KineServer(program, data),
+                        ours
+                                ? new EtcdCommandCluster(program, data, 1, Delays.NONE)
+                                : KineServer.durable(program, data),
                         cluster -> meter.load(cluster, HeadlineStep.SHORT));
             case APISERVER ->
                 measure(
@@ -90,8 +99,13 @@ public final class Headline {
                         cluster -> meter.load(cluster, HeadlineStep.SHORT));
             case SCALE ->
                 measure(
-                        new EtcdCommandCluster(program, data, Members.SIZE, Delays.NONE),
-                        cluster -> meter.scale(cluster, settings.keys()));
+                        new EtcdCommandCluster(program, data, settings.data().members(), Delays.NONE),
+                        cluster -> meter.scale(cluster, settings.data()));
+            case JOIN ->
+                measure(
+                        new EtcdCommandCluster(program, data, settings.data().members(), Delays.NONE),
+                        cluster -> meter.join(cluster, settings.data()));
+            case WEAR -> throw new IllegalStateException("the systems of the wear scenario do not take turns");
         }
     }
 
@@ -107,7 +121,7 @@ public final class Headline {
     }
 
     /** Closes the cluster also after Ctrl-C, which does not reach the nodes that init and join start in the background. */
-    private static <C extends TlsCluster> void measure(C cluster, ClusterMeasurement<C> measurement)
+    private static <C extends Servers> void measure(C cluster, ClusterMeasurement<C> measurement)
             throws IOException, InterruptedException {
         CountDownLatch closed = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> abort(closed)));

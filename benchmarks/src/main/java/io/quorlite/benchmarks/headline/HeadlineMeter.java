@@ -1,5 +1,6 @@
 package io.quorlite.benchmarks.headline;
 
+import io.quorlite.benchmarks.headline.HeadlineSettings.LargeData;
 import io.quorlite.benchmarks.headline.StorageLoad.PhaseResult;
 import io.quorlite.benchmarks.rows.Repetition;
 import io.quorlite.benchmarks.rows.Row;
@@ -20,7 +21,9 @@ final class HeadlineMeter {
     /** The idle time before memory is measured. A node returns unused native memory every 10 seconds. */
     private static final long IDLE_SECONDS = 12;
 
-    private static final int SCALE_VALUE_BYTES = 4_000;
+    /** The time without clients after which memory is measured again. */
+    private static final long REST_MINUTES = 2;
+
     private static final int SCALE_WATCHES = 5_000;
 
     /** etcd keeps thousands of log entries in memory, so larger transactions would inflate its memory use. */
@@ -44,10 +47,13 @@ final class HeadlineMeter {
         this.rows = rows;
     }
 
-    void headline(TlsCluster cluster) throws IOException, InterruptedException {
+    /** Runs {@code schedule}, and measures the memory before and after it. */
+    void memoryAround(TlsCluster cluster, List<HeadlineStep> schedule) throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-        addMemory("idle memory per node", cluster, ServerUsage::residentBytes);
-        load(cluster, HeadlineStep.SCHEDULE);
+        addMemory(", idle", cluster);
+        load(cluster, schedule);
+        TimeUnit.MINUTES.sleep(REST_MINUTES);
+        addMemory(", " + REST_MINUTES + " minutes after the load", cluster);
     }
 
     /** Runs {@code schedule} with a load generator that gets the additional {@code flags}. */
@@ -57,22 +63,42 @@ final class HeadlineMeter {
         }
     }
 
-    void scale(EtcdCommandCluster cluster, int keys) throws IOException, InterruptedException {
+    void scale(EtcdCommandCluster cluster, LargeData data) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        try (StorageLoad load = StorageLoad.start(
-                generator,
-                cluster,
-                "-objects=" + keys,
-                "-bytes=" + SCALE_VALUE_BYTES,
-                "-batch=" + SCALE_CREATES_PER_TXN,
-                "-watches=" + Math.min(keys, SCALE_WATCHES))) {
+        try (StorageLoad load = fill(cluster, data, Math.min(data.keys(), SCALE_WATCHES))) {
             addTime("creating the keys and watches", Duration.ofNanos(System.nanoTime() - startNanos));
             run(load, cluster, HeadlineStep.SCALE);
-            addMemory("resident memory per node", cluster, ServerUsage::residentBytes);
-            addMemory("anonymous memory per node", cluster, ServerUsage::anonymousBytes);
+            addMemory("", cluster);
         }
+        restartAndJoin(cluster);
+    }
+
+    void join(EtcdCommandCluster cluster, LargeData data) throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        fill(cluster, data, 0).close();
+        addTime("creating the keys", Duration.ofNanos(System.nanoTime() - startNanos));
+        addMemory("", cluster);
+        restartAndJoin(cluster);
+    }
+
+    private StorageLoad fill(TlsCluster cluster, LargeData data, int watches) throws IOException {
+        return StorageLoad.start(
+                generator,
+                cluster,
+                "-objects=" + data.keys(),
+                "-bytes=" + data.valueBytes(),
+                "-batch=" + SCALE_CREATES_PER_TXN,
+                "-watches=" + watches);
+    }
+
+    private void restartAndJoin(EtcdCommandCluster cluster) throws IOException, InterruptedException {
         addTime("restart of all nodes after kill -9", cluster.crashAndRestart());
-        addTime("join of a fourth node", cluster.addNode());
+        addBytesPerNode("read by system calls during the restart, per node", cluster, ServerUsage::readBytes);
+        addBytesPerNode("read from the disk during the restart, per node", cluster, ServerUsage::diskReadBytes);
+        add("database file", Unit.MEGABYTES, Repetition.of(cluster.databaseBytes() / Repetition.BYTES_PER_MEGABYTE));
+        add("Raft log files", Unit.MEGABYTES, Repetition.of(cluster.logBytes() / Repetition.BYTES_PER_MEGABYTE));
+        addMemory(", after the restart", cluster);
+        addTime("join of a new node", cluster.addNode());
     }
 
     private void run(StorageLoad load, TlsCluster cluster, List<HeadlineStep> schedule) throws IOException {
@@ -89,7 +115,12 @@ final class HeadlineMeter {
         }
     }
 
-    private void addMemory(String row, TlsCluster cluster, ToLongFunction<ServerUsage> bytes) {
+    private void addMemory(String rowSuffix, TlsCluster cluster) {
+        addBytesPerNode("resident memory per node" + rowSuffix, cluster, ServerUsage::residentBytes);
+        addBytesPerNode("anonymous memory per node" + rowSuffix, cluster, ServerUsage::anonymousBytes);
+    }
+
+    private void addBytesPerNode(String row, TlsCluster cluster, ToLongFunction<ServerUsage> bytes) {
         List<ServerUsage> nodes = cluster.usage();
         add(row, Unit.MEGABYTES, Repetition.of(sum(nodes, bytes) / Repetition.BYTES_PER_MEGABYTE / nodes.size()));
     }

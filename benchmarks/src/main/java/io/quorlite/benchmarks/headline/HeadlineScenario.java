@@ -13,11 +13,21 @@ public enum HeadlineScenario {
     /** Three nodes with a slow network and slow disks. */
     EDGE,
     /** Three nodes with gigabytes of data and thousands of watches. */
-    SCALE;
+    SCALE,
+    /** Only the restart and the join of {@link #SCALE}. */
+    JOIN,
+    /** Only the memory of {@link #HEADLINE}, around a shorter load. */
+    MEMORY,
+    /** The disk writes of one node under an idle Kubernetes control plane, compared with etcd and kine. */
+    WEAR;
 
     /** Returns the name of the system that Quorlite is compared with. */
     public String baselineName() {
-        return this == KINE ? "kine" : "etcd";
+        return switch (this) {
+            case KINE -> "kine";
+            case WEAR -> "baseline";
+            default -> "etcd";
+        };
     }
 
     /** Returns the scenario's name on the command line. */

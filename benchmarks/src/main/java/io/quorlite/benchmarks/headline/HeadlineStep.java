@@ -33,6 +33,10 @@ record HeadlineStep(@Nullable String row, Phase phase) {
     /** The steps of the scale scenario, in which creating the keys has already warmed the servers up. */
     static final List<HeadlineStep> SCALE = afterWarmUp(20);
 
+    /** The load of the memory scenario. */
+    static final List<HeadlineStep> MEMORY =
+            List.of(new HeadlineStep("updates, 64 clients, first 45 s", new Phase("update", 64, 45, 0)));
+
     /** The steps behind a kube-apiserver. Creates come last, so that both systems list the same number of objects. */
     static final List<HeadlineStep> API_SERVER = List.of(
             new HeadlineStep(null, new Phase("update", 64, 50, 0)),

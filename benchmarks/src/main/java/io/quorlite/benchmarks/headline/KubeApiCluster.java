@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +20,16 @@ final class KubeApiCluster implements TlsCluster {
     private final Path program;
     private final Path directory;
     private final TlsCluster store;
+    private final List<String> flags;
     private final int port = Scratch.freePort();
     private @Nullable ServerProcess process;
 
     KubeApiCluster(Path program, Path directory, TlsCluster store) throws IOException {
+        this(program, directory, store, List.of("--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none"));
+    }
+
+    KubeApiCluster(Path program, Path directory, TlsCluster store, List<String> flags) throws IOException {
+        this.flags = flags;
         this.program = program;
         this.directory = directory.toAbsolutePath();
         this.store = store;
@@ -31,28 +39,30 @@ final class KubeApiCluster implements TlsCluster {
     public void start() throws IOException, InterruptedException {
         store.start();
         BenchmarkPki.create(directory);
-        process = ServerProcess.start(
-                List.of(
-                        program.toString(),
-                        "--bind-address=127.0.0.1",
-                        "--advertise-address=127.0.0.1",
-                        "--endpoint-reconciler-type=none",
-                        "--secure-port=" + port,
-                        "--client-ca-file=" + directory.resolve("ca.crt"),
-                        "--tls-cert-file=" + directory.resolve("client.crt"),
-                        "--tls-private-key-file=" + directory.resolve("client.key"),
-                        "--authorization-mode=RBAC",
-                        "--service-account-issuer=benchmark",
-                        "--service-account-key-file=" + directory.resolve("client.crt"),
-                        "--service-account-signing-key-file=" + directory.resolve("client.key"),
-                        "--service-cluster-ip-range=10.96.0.0/16",
-                        "--etcd-servers=" + String.join(",", store.endpoints()),
-                        "--etcd-cafile=" + store.pki().resolve("ca.crt"),
-                        "--etcd-certfile=" + store.pki().resolve("client.crt"),
-                        "--etcd-keyfile=" + store.pki().resolve("client.key")),
-                directory.resolve("kube-apiserver.log"),
-                false);
+        List<String> command = new ArrayList<>(List.of(
+                program.toString(),
+                "--bind-address=127.0.0.1",
+                "--secure-port=" + port,
+                "--client-ca-file=" + directory.resolve("ca.crt"),
+                "--tls-cert-file=" + directory.resolve("client.crt"),
+                "--tls-private-key-file=" + directory.resolve("client.key"),
+                "--authorization-mode=RBAC",
+                "--service-account-issuer=benchmark",
+                "--service-account-key-file=" + directory.resolve("client.crt"),
+                "--service-account-signing-key-file=" + directory.resolve("client.key"),
+                "--service-cluster-ip-range=10.96.0.0/16",
+                "--etcd-servers=" + String.join(",", store.endpoints()),
+                "--etcd-cafile=" + store.pki().resolve("ca.crt"),
+                "--etcd-certfile=" + store.pki().resolve("client.crt"),
+                "--etcd-keyfile=" + store.pki().resolve("client.key")));
+        command.addAll(flags);
+        process = ServerProcess.start(command, directory.resolve("kube-apiserver.log"), false);
         awaitPort(process);
+    }
+
+    /** Throws an exception with the end of the API server's log if it has exited. */
+    void requireRunning() throws IOException {
+        Objects.requireNonNull(process, "the API server has not been started").requireRunning();
     }
 
     /** Waits until the API server listens. The load generator then waits until the API server is ready. */

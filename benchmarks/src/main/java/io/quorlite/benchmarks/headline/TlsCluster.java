@@ -1,14 +1,11 @@
 package io.quorlite.benchmarks.headline;
 
 import io.quorlite.benchmarks.servers.ServerUsage;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** One or more nodes that require mutual TLS. Closing stops the nodes and deletes their files, also after a failed start. */
-interface TlsCluster extends AutoCloseable {
-    void start() throws IOException, InterruptedException;
-
+/** One or more nodes that require mutual TLS. */
+interface TlsCluster extends Servers {
     /** Returns the nodes' client URLs. */
     List<String> endpoints();
 
@@ -17,7 +14,4 @@ interface TlsCluster extends AutoCloseable {
 
     /** Returns the resource use of each node. */
     List<ServerUsage> usage();
-
-    @Override
-    void close() throws IOException, InterruptedException;
 }

@@ -10,6 +10,8 @@ public enum Unit {
     CPU_MILLIS_PER_SECOND("CPU ms/s", false),
     KILOBYTES_PER_SECOND("KB/s", false),
     SYNCS_PER_SECOND("syncs/s", false),
+    MEGABYTES_PER_DAY("MB/day", false),
+    PER_DAY("/day", false),
     /** The increase in latency, in percent, while another activity such as a long SQL statement runs. */
     PERCENT_MORE("% more", false),
     /** The throughput lost, in percent, while another activity such as a compaction runs. */

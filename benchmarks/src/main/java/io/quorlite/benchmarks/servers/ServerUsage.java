@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The CPU time and memory use of a running server, as {@code /proc} reports them at the time of each call. */
+/** The CPU time, memory use and reads of a running server, as {@code /proc} reports them at the time of each call. */
 public record ServerUsage(long pid) {
     /** Linux counts a process's time in hundredths of a second. */
     private static final long MICROS_PER_TICK = 10_000;
@@ -36,6 +36,16 @@ public record ServerUsage(long pid) {
         return statusKilobytes("VmHWM:") * 1024;
     }
 
+    /** Returns the bytes that system calls have read since the start, from any file or socket. Omits mapped files. */
+    public long readBytes() {
+        return number("io", "rchar:");
+    }
+
+    /** Returns the bytes that were read from a disk since the start, because the page cache lacked them. */
+    public long diskReadBytes() {
+        return number("io", "read_bytes:");
+    }
+
     public void resetPeak() {
         try {
             Files.writeString(Path.of("/proc/" + pid() + "/clear_refs"), RESET_PEAK);
@@ -46,7 +56,11 @@ public record ServerUsage(long pid) {
     }
 
     private long statusKilobytes(String field) {
-        return read("status")
+        return number("status", field);
+    }
+
+    private long number(String file, String field) {
+        return read(file)
                 .lines()
                 .filter(line -> line.startsWith(field))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
