@@ -29,9 +29,9 @@ import io.quorlite.internal.statemachine.Staging;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.sqlite.Checkpointer;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
-import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
+import io.quorlite.internal.storage.sqlite.PinnedFile;
 import io.quorlite.internal.storage.sqlite.ReadConnection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StoppedDatabase;
@@ -79,6 +79,11 @@ public final class SqliteStore implements Store {
         @Override
         public void install(Path copy, Path file, Throttle throttle) throws IOException {
             SqliteStore.install(copy, file, throttle);
+        }
+
+        @Override
+        public VerifiedCopy prepare(Path copy) throws IOException {
+            return VerifiedFile.of(copy, Throttle.none());
         }
 
         @Override
@@ -157,21 +162,29 @@ public final class SqliteStore implements Store {
 
     private record Published(StorePosition position, UnsavedRows.View unsaved) {}
 
-    private SqliteStore(SqliteDatabase<HistoryRowReader> database, SavedIndex savedKeys, RowCache cache, Consumer<Throwable> fatal)
+    private SqliteStore(
+            SqliteDatabase<HistoryRowReader> database, SavedIndex savedKeys, RowCache cache, Consumer<Throwable> fatal)
             throws SQLException {
         this.database = database;
         this.savedKeys = savedKeys;
         this.cache = cache;
         PositionRow meta = MetaTable.read(database.writer());
         this.writer = new Writer(database.writer(), meta);
-        LoadedStore loaded = LoadedStore.from(database.writer(), meta, writer.size().inUseBytes(), savedKeys);
+        LoadedStore loaded =
+                LoadedStore.from(database.writer(), meta, writer.size().inUseBytes(), savedKeys);
         this.index = loaded.index();
         this.loadedAttachments = loaded.attachments();
         this.loadedLeases = loaded.leases();
         this.loadedRecords = loaded.records();
         this.published = new Published(StorePosition.of(meta), unsaved.view());
         this.savedIndex = meta.appliedIndex();
-        this.keySpace = new SqliteKeySpace(writer, index, cache, unsaved, (packed, key, createRevision, version, lease, checksum) -> savedKeys.written(writer.size().inUseBytes(), packed, key, createRevision, version, lease, checksum));
+        this.keySpace = new SqliteKeySpace(
+                writer,
+                index,
+                cache,
+                unsaved,
+                (packed, key, createRevision, version, lease, checksum) -> savedKeys.written(
+                        writer.size().inUseBytes(), packed, key, createRevision, version, lease, checksum));
         this.leases = new SqliteLeases(writer);
         this.records = new SqliteRecords(writer);
         this.staging = new SqliteStaging(writer);
@@ -205,7 +218,8 @@ public final class SqliteStore implements Store {
      * @param cacheBytes the maximum size of the row cache
      * @param savedIndexFromBytes the bytes in use from which the database has a saved index
      */
-    static SqliteStore open(Path file, int readConnections, long cacheBytes, long savedIndexFromBytes, Consumer<Throwable> fatal)
+    static SqliteStore open(
+            Path file, int readConnections, long cacheBytes, long savedIndexFromBytes, Consumer<Throwable> fatal)
             throws IOException {
         SqliteDatabase<HistoryRowReader> database = openLoaded(file, readConnections);
         SavedIndex savedKeys = new SavedIndex(file, savedIndexFromBytes);
@@ -433,6 +447,12 @@ public final class SqliteStore implements Store {
     }
 
     @Override
+    public @Nullable PinnedFile pin() throws IOException {
+        save();
+        return checkpointer.pin();
+    }
+
+    @Override
     public long diskBytes() {
         return writer.size().totalBytes() + database.walBytes();
     }
@@ -607,21 +627,11 @@ public final class SqliteStore implements Store {
     /**
      * Verifies {@code copy} and durably replaces {@code file} with it. A crash leaves either the old database or the
      * new one. Both paths must be on the same file system, and the store on {@code file} must be closed or abandoned.
-     * The verification writes the saved index, so that opening the new database does not read its rows again.
      */
     public static CopiedDatabase install(Path copy, Path file, Throttle throttle) throws IOException {
-        SavedIndex savedKeys = new SavedIndex(file);
-        savedKeys.discard();
-        long bytes = Files.size(copy);
-        try {
-            CopiedDatabase verified = CopyVerifier.verify(copy, throttle, (packed, key, createRevision, version, lease, checksum) -> savedKeys.scanned(bytes, packed, key, createRevision, version, lease, checksum));
-            savedKeys.close();
-            DatabaseFiles.replace(copy.toAbsolutePath(), file.toAbsolutePath());
-            return verified;
-        } catch (IOException | RuntimeException e) {
-            savedKeys.discard();
-            throw e;
-        }
+        VerifiedFile verified = VerifiedFile.of(copy, throttle);
+        verified.install(file);
+        return verified.metadata();
     }
 
     /**

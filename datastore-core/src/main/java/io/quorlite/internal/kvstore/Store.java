@@ -11,6 +11,7 @@ import io.quorlite.internal.statemachine.StagingStore;
 import io.quorlite.internal.statemachine.SystemStore;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
+import io.quorlite.internal.storage.sqlite.PinnedFile;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -55,6 +56,15 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         void install(Path copy, Path file, Throttle throttle) throws IOException;
 
         /**
+         * Performs the verification of {@link #install} in advance. It reads only the key-value database at the start of
+         * {@code copy}, so the SQL databases may be cut off before the installation.
+         */
+        default VerifiedCopy prepare(Path copy) throws IOException {
+            verify(copy, Throttle.none());
+            return file -> install(copy, file, Throttle.none());
+        }
+
+        /**
          * Reads the applied index and revisions of the store in {@code file} without modifying the file. Works even if
          * other parts of the file are corrupt.
          *
@@ -85,6 +95,15 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
          * @throws io.quorlite.internal.storage.sqlite.CorruptDatabaseException if the copy is corrupt
          */
         default void verify(Path copy, Throttle throttle) throws IOException {}
+    }
+
+    /** A copy of a key-value database that is ready to replace a store's file. */
+    interface VerifiedCopy {
+        /** Durably replaces {@code file}, which must not be open. A crash leaves either the old file or the new one. */
+        void install(Path file) throws IOException;
+
+        /** Deletes the files that the verification has created, if they were not installed. */
+        default void discard() {}
     }
 
     /**
@@ -312,6 +331,16 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      * for {@link #save} are not included. Writes continue meanwhile.
      */
     CopiedDatabase copyTo(Path target) throws IOException;
+
+    /**
+     * Saves all changes and pins the database file, so that it can be read as a snapshot while writes continue. Do not
+     * call it between {@link #begin} and {@link #commit}.
+     *
+     * @return null if a long read prevents the pin, or if the store has no such file
+     */
+    default @Nullable PinnedFile pin() throws IOException {
+        return null;
+    }
 
     /** Closes the store. Call it after the last batch and the last read. */
     @Override

@@ -3,7 +3,6 @@ package io.quorlite.internal.node;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.internal.health.HealthParts;
-import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.integrity.repair.HashRequest;
 import io.quorlite.internal.integrity.repair.Integrity;
 import io.quorlite.internal.kv.apply.ApplyBatch;
@@ -16,19 +15,18 @@ import io.quorlite.internal.kv.proposal.SystemCalls;
 import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.state.AuthTokens;
 import io.quorlite.internal.kv.state.CompactionSweep;
-import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
-import io.quorlite.internal.kvstore.file.CopiedDatabase;
 import io.quorlite.internal.membership.RoleKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
 import io.quorlite.internal.membership.group.MembershipRequest;
 import io.quorlite.internal.membership.group.MembershipRequestHandler;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.internal.raft.snapshot.LiveSnapshot;
+import io.quorlite.internal.raft.snapshot.LiveSnapshots;
 import io.quorlite.internal.sql.replication.SqlLogDispatcher;
 import io.quorlite.internal.sql.routing.ForwardedSqlRequest;
 import io.quorlite.internal.sql.routing.LeaderSessions;
 import io.quorlite.internal.statemachine.Outcome;
-import io.quorlite.internal.storage.bundle.CorruptBundleException;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
@@ -64,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each entry is decoded once. Entries that the database already contains, which are redelivered after a restart or a
  * snapshot, are skipped.
  */
-public final class StoreReplica implements Replica {
+public final class StoreReplica implements Replica, LiveSnapshots {
     private static final Logger log = LoggerFactory.getLogger(StoreReplica.class);
 
     private final String name;
@@ -86,7 +84,7 @@ public final class StoreReplica implements Replica {
     private final Integrity integrity;
     private final SqlLogDispatcher sql;
     private final LeaderSessions sqlSessions;
-    private final StoreSnapshots snapshots;
+    private final ReplicaSnapshots snapshots;
     private final Consumer<Throwable> fatal;
     private volatile @Nullable Thread applying;
     private volatile @Nullable Runnable appliedListener;
@@ -131,7 +129,7 @@ public final class StoreReplica implements Replica {
         this.integrity = integrity;
         this.sql = sql.replicas();
         this.sqlSessions = sql.leaderSessions();
-        this.snapshots = sql.snapshots();
+        this.snapshots = new ReplicaSnapshots(state, sql.snapshots(), applied, integrity, replacement);
         this.fatal = fatal;
     }
 
@@ -309,52 +307,34 @@ public final class StoreReplica implements Replica {
         }
     }
 
-    /**
-     * Writes a snapshot for another member to {@code target} and verifies it. Verifying here lets this member detect
-     * its own corruption; a receiver could only reject the snapshot and request it again.
-     */
     @Override
     public DatabaseCopy copyTo(Path target) throws IOException {
-        requireNoDivergence();
-        try {
-            CopiedDatabase copy = snapshots.copyTo(target);
-            state.verify(target);
-            requireNoDivergence(); // check again: the snapshot may have taken minutes
-            return new DatabaseCopy(
-                    copy.position().appliedIndex(), copy.position().appliedTerm(), copy.bytes());
-        } catch (CorruptDatabaseException e) {
-            integrity.readFailed(e);
-            throw e;
-        }
+        return snapshots.copyVerified(target);
     }
 
-    private void requireNoDivergence() throws IOException {
-        if (integrity.check().verdict() == HashVerdict.DIFFERENT) {
-            throw new IOException(
-                    "the members' data has diverged, and no snapshots are sent until that is resolved; see"
-                            + " the CORRUPT alarm");
-        }
+    @Override
+    public DatabaseCopy copyUnverified(Path target) throws IOException {
+        return snapshots.copyUnverified(target);
     }
 
-    /**
-     * Installs a snapshot received from the leader. A corrupt snapshot causes a plain {@link IOException}, so that it
-     * is not mistaken for corruption of this member's own data.
-     */
+    @Override
+    public @Nullable LiveSnapshot pin(Path scratch) throws IOException {
+        return snapshots.pin(scratch);
+    }
+
+    @Override
+    public void verify(Path copy) throws IOException {
+        snapshots.verify(copy);
+    }
+
+    @Override
+    public void discardVerified() throws IOException {
+        snapshots.discardVerified();
+    }
+
     @Override
     public void install(Path copy) throws IOException {
-        try {
-            replacement.install(() -> snapshots.install(copy, this::replaceKeys));
-        } catch (CorruptDatabaseException | CorruptBundleException e) {
-            throw new IOException("the snapshot that this member received is corrupt: " + e.getMessage());
-        }
-    }
-
-    private void replaceKeys(Path copy) throws IOException {
-        if (state.outOfService() != null) {
-            state.replaceCorrupt(copy, applied.get());
-        } else {
-            state.install(copy);
-        }
+        snapshots.install(copy);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.internal.raft.snapshot.LiveSnapshot;
+import io.quorlite.internal.raft.snapshot.LiveSnapshots;
+import io.quorlite.internal.raft.snapshot.SnapshotBytes;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A replica whose database is a file of its applied entries: index (8), term (8), length (4), data. */
 @SafetyVerdict
-public final class FileReplica implements Replica, AutoCloseable {
+public final class FileReplica implements Replica, LiveSnapshots, AutoCloseable {
     /** Signals that a proposal was rejected or has an unknown outcome. */
     static final class NotApplied extends Exception {
         private static final long serialVersionUID = 1;
@@ -245,6 +248,43 @@ public final class FileReplica implements Replica, AutoCloseable {
         beforeCopy.getAndSet(() -> {}).run(); // outside the lock, so entries can still be applied
         return copyNow(target);
     }
+
+    @Override
+    public DatabaseCopy copyUnverified(Path target) throws IOException {
+        return copyTo(target);
+    }
+
+    @Override
+    public LiveSnapshot pin(Path scratch) throws IOException {
+        beforeCopy.getAndSet(() -> {}).run();
+        synchronized (this) {
+            return new Prefix(FileChannel.open(file), channel.size(), appliedIndex);
+        }
+    }
+
+    /** The start of the file, which later entries do not change. */
+    private record Prefix(FileChannel content, long length, long appliedIndex) implements LiveSnapshot {
+        @Override
+        public void read(ByteBuffer target, long offset) throws IOException {
+            SnapshotBytes.of(content).read(target, offset);
+        }
+
+        @Override
+        public double walShare() {
+            return 0;
+        }
+
+        @Override
+        public void close() throws IOException {
+            content.close();
+        }
+    }
+
+    @Override
+    public void verify(Path copy) {}
+
+    @Override
+    public void discardVerified() {}
 
     private synchronized DatabaseCopy copyNow(Path target) throws IOException {
         Files.copy(file, target);

@@ -58,7 +58,7 @@ class SnapshotRejectedTest {
             @Override
             public CompletableFuture<byte[]> call(long memberId, int kind, byte[] payload, Duration timeout) {
                 return super.call(memberId, kind, payload, timeout).thenApply(answer -> {
-                    if (kind == SnapshotMessages.OPEN
+                    if (kind == SnapshotMessages.LIVE
                             && PeerResponse.decode(answer).outcome() == PeerResponse.Outcome.REFUSED) {
                         refusals.incrementAndGet();
                     }

@@ -38,7 +38,7 @@ final class AvailabilityMutants {
                                 "bulk data is sent in whole, large frames, whose timeouts ignore progress",
                                 "register",
                                 Rewrite.advice(RAFT + "transport.SendWindow", "allowance", Unlimited.class),
-                                Rewrite.advice(RAFT + "snapshot.SnapshotDownload", "resizeChunks", LargestChunks.class))
+                                Rewrite.advice(RAFT + "snapshot.ChunkWindow", "arrived", LargestChunks.class))
                         .under("bandwidth", 10),
                 Mutant.of(
                                 "wiped-voter-votes",
@@ -61,7 +61,7 @@ final class AvailabilityMutants {
 
     static final class LargestChunks {
         @Advice.OnMethodExit
-        static void enlarge(@Advice.FieldValue(value = "chunkBytes", readOnly = false) int chunkBytes) {
+        static void enlarge(@Advice.FieldValue(value = "bytes", readOnly = false) int chunkBytes) {
             chunkBytes = 1 << 20;
         }
     }
@@ -71,7 +71,7 @@ final class AvailabilityMutants {
         static void all(@Advice.Argument(0) int remainingBytes, @Advice.Return(readOnly = false) int allowed)
                 throws ClassNotFoundException {
             // The harness requires both classes to be modified, also in a run that needs no snapshot.
-            Class.forName(RAFT + "snapshot.SnapshotDownload");
+            Class.forName(RAFT + "snapshot.ChunkWindow");
             allowed = remainingBytes;
         }
     }

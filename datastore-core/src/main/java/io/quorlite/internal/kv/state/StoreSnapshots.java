@@ -2,7 +2,9 @@ package io.quorlite.internal.kv.state;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.file.PinnedDatabase;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
@@ -11,6 +13,7 @@ import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.bundle.BundleWriter;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.PinnedFile;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.DatabaseBackup;
@@ -27,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and installs snapshots of all of a member's data. A snapshot is one file: the key-value database, followed by
@@ -40,6 +44,23 @@ public final class StoreSnapshots {
     private static final int ATTEMPTS_MAX = 10;
 
     private static final long PAUSE_MILLIS = 50;
+
+    /** The limit on attempts to pin the key-value database. Each delays writes by up to 50 ms while a long read is open. */
+    private static final int PIN_ATTEMPTS_MAX = 5;
+
+    private static final long PIN_PAUSE_MILLIS = 200;
+
+    /** The receiver of a snapshot, which determines how its SQL databases are copied. */
+    private enum Purpose {
+        BACKUP,
+        MEMBER,
+        /** A member that verifies the snapshot instead of this member. */
+        VERIFYING_MEMBER
+    }
+
+    private interface PartPaths {
+        Path of(long id) throws IOException;
+    }
 
     private final StoreState state;
     private final SqlDatabases databases;
@@ -67,7 +88,51 @@ public final class StoreSnapshots {
      * @param target the file to create; it must not exist, and is deleted on failure
      */
     public CopiedDatabase copyTo(Path target) throws IOException {
-        return copyTo(target, Set.of(), true);
+        return copyTo(target, Set.of(), Purpose.MEMBER);
+    }
+
+    /** Writes a snapshot like {@link #copyTo(Path)}, without verifying its SQL databases. */
+    public CopiedDatabase copyUnverified(Path target) throws IOException {
+        return copyTo(target, Set.of(), Purpose.VERIFYING_MEMBER);
+    }
+
+    /**
+     * Takes an unverified snapshot for another member, and copies only its SQL databases.
+     *
+     * @param rest the file to create for the SQL databases
+     * @return null if a long read, or an SQL database that was being created or dropped, prevented each attempt
+     */
+    public @Nullable PinnedSnapshot pin(Path rest) throws IOException {
+        for (int attempt = 1; attempt <= PIN_ATTEMPTS_MAX; attempt++) {
+            PinnedFile keys = state.pin();
+            PinnedSnapshot snapshot = keys == null ? null : withDatabases(keys, rest);
+            if (snapshot != null) {
+                return snapshot;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PIN_PAUSE_MILLIS));
+        }
+        return null;
+    }
+
+    /** Returns null if an SQL database is missing. Releases {@code keys} unless it returns a snapshot. */
+    private @Nullable PinnedSnapshot withDatabases(PinnedFile keys, Path rest) throws IOException {
+        PinnedSnapshot snapshot = null;
+        try {
+            long index = PinnedDatabase.position(keys).appliedIndex();
+            SortedMap<Long, String> names = DatabaseBackup.names(PinnedDatabase.records(keys));
+            if (names.isEmpty()) {
+                snapshot = new PinnedSnapshot(keys, rest, keys.length(), index);
+            } else if (addDatabases(
+                    BundleWriter.ofTail(rest, keys.length()), rest, names, index, Purpose.VERIFYING_MEMBER)) {
+                snapshot = new PinnedSnapshot(keys, rest, keys.length() + Files.size(rest), index);
+            }
+            return snapshot;
+        } finally {
+            if (snapshot == null) {
+                keys.close();
+                Files.deleteIfExists(rest);
+            }
+        }
     }
 
     /**
@@ -77,10 +142,10 @@ public final class StoreSnapshots {
      * @throws DatastoreException if one of the named databases does not exist
      */
     public CopiedDatabase copyTo(Path target, Set<String> without) throws IOException {
-        return copyTo(target, without, false);
+        return copyTo(target, without, Purpose.BACKUP);
     }
 
-    private CopiedDatabase copyTo(Path target, Set<String> without, boolean forMember) throws IOException {
+    private CopiedDatabase copyTo(Path target, Set<String> without, Purpose purpose) throws IOException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
             CopiedDatabase copy = state.copyTo(target);
             boolean complete = false;
@@ -92,7 +157,8 @@ public final class StoreSnapshots {
                     complete = true;
                     return copy;
                 }
-                complete = addDatabases(target, names, copy.position().appliedIndex(), forMember);
+                complete = addDatabases(
+                        new BundleWriter(target), target, names, copy.position().appliedIndex(), purpose);
             } finally {
                 if (!complete) {
                     Files.deleteIfExists(target);
@@ -116,20 +182,25 @@ public final class StoreSnapshots {
     }
 
     /**
-     * Appends the SQL databases to the snapshot. Returns false if one is missing, because it was just dropped or is
+     * Appends the SQL databases to the file {@code copy} through {@code writer}, and closes the writer. Returns false if one is missing, because it was just dropped or is
      * being created.
      */
-    private boolean addDatabases(Path copy, SortedMap<Long, String> names, long index, boolean forMember)
+    private boolean addDatabases(
+            BundleWriter writer, Path copy, SortedMap<Long, String> names, long index, Purpose purpose)
             throws IOException {
         Path part = DatabaseFiles.sibling(copy, ".sql");
-        Throttle throttle = Throttle.whileWriting(() -> state.position().appliedIndex());
-        try (BundleWriter writer = new BundleWriter(copy)) {
+        boolean verifying = purpose != Purpose.VERIFYING_MEMBER;
+        Throttle throttle =
+                verifying ? Throttle.whileWriting(() -> state.position().appliedIndex()) : Throttle.none();
+        try (writer) {
             for (Map.Entry<Long, String> each : names.entrySet()) {
                 Files.deleteIfExists(part);
-                if (!copyDatabase(each.getKey(), each.getValue(), index, forMember, part)) {
+                if (!copyDatabase(each.getKey(), each.getValue(), index, purpose != Purpose.BACKUP, part)) {
                     return false;
                 }
-                verify(part, each.getKey(), each.getValue(), throttle);
+                if (verifying) {
+                    verify(part, each.getKey(), each.getValue(), throttle);
+                }
                 try (InputStream content = Files.newInputStream(part)) {
                     writer.add(Long.toHexString(each.getKey()), content, throttle::step);
                 }
@@ -195,16 +266,68 @@ public final class StoreSnapshots {
 
     /** Installs a snapshot as {@link #install(Path, Installation)} does, and unpacks its SQL databases at the pace of {@code throttle}. */
     public void install(Path copy, Installation keys, Throttle throttle) throws IOException {
-        databases.replace(unpack(copy, throttle));
+        databases.replace(unpack(copy, databases::stagingPath, throttle));
         keys.install(copy);
     }
 
-    private Map<Long, Path> unpack(Path copy, Throttle throttle) throws IOException {
+    /**
+     * Verifies a received snapshot and unpacks it into files beside {@code copy}. This member's databases stay in use.
+     *
+     * @throws CorruptDatabaseException if a database in the snapshot is corrupt
+     * @throws IOException if the snapshot is truncated or fails a checksum
+     */
+    public Unpacked verify(Path copy) throws IOException {
+        Store.VerifiedCopy keys = state.prepare(copy);
+        try {
+            PartPaths beside = id -> DatabaseFiles.sibling(copy, "-" + Long.toHexString(id));
+            return new Unpacked(copy, keys, unpack(copy, beside, Throttle.none()));
+        } catch (IOException | RuntimeException e) {
+            keys.discard();
+            throw e;
+        }
+    }
+
+    /** The verified databases of a received snapshot. */
+    public final class Unpacked {
+        private final Path copy;
+        private final Store.VerifiedCopy keys;
+        private final Map<Long, Path> parts;
+
+        private Unpacked(Path copy, Store.VerifiedCopy keys, Map<Long, Path> parts) {
+            this.copy = copy;
+            this.keys = keys;
+            this.parts = parts;
+        }
+
+        /**
+         * Installs the databases in the order of {@link StoreSnapshots#install(Path, Installation)}.
+         *
+         * @param appliedIndex the log index that the snapshot must include if it replaces a corrupt database
+         */
+        public void install(long appliedIndex) throws IOException {
+            databases.replace(parts);
+            if (state.outOfService() != null) {
+                state.replaceCorrupt(copy, appliedIndex, keys);
+            } else {
+                state.install(keys);
+            }
+        }
+
+        /** Deletes the unpacked files that were not installed. */
+        public void discard() throws IOException {
+            keys.discard();
+            for (Path part : parts.values()) {
+                Files.deleteIfExists(part);
+            }
+        }
+    }
+
+    private Map<Long, Path> unpack(Path copy, PartPaths paths, Throttle throttle) throws IOException {
         Bundle bundle = state.sqlBundleOf(copy);
         Map<Long, Path> parts = new TreeMap<>();
         for (String id : bundle.names()) {
             long number = Long.parseUnsignedLong(id, 16);
-            parts.put(number, databases.stagingPath(number));
+            parts.put(number, paths.of(number));
         }
         if (parts.isEmpty()) {
             return parts;

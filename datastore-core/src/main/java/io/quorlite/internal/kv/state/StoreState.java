@@ -15,6 +15,8 @@ import io.quorlite.internal.storage.directory.DivergedMarker;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
+import io.quorlite.internal.storage.sqlite.PinnedFile;
+import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.SystemTable;
 import io.quorlite.mvcc.KeyRange;
@@ -227,9 +229,18 @@ public final class StoreState implements AutoCloseable {
 
     /** Replaces the database as {@link #install(Path)} does, and verifies the snapshot at the pace of {@code throttle}. */
     public void install(Path copy, Throttle throttle) throws IOException {
+        install(target -> stores.install(copy, target, throttle));
+    }
+
+    /** Verifies the key-value database of the snapshot {@code copy} for a later installation, without any lock. */
+    Store.VerifiedCopy prepare(Path copy) throws IOException {
+        return stores.prepare(copy);
+    }
+
+    void install(Store.VerifiedCopy copy) throws IOException {
         replace(old -> {
             old.abandon();
-            stores.install(copy, file, throttle);
+            copy.install(file);
         });
     }
 
@@ -287,6 +298,10 @@ public final class StoreState implements AutoCloseable {
      *     entries up to that index
      */
     public void replaceCorrupt(Path copy, long minimumIndex) throws IOException {
+        replaceCorrupt(copy, minimumIndex, target -> stores.install(copy, target, Throttle.none()));
+    }
+
+    void replaceCorrupt(Path copy, long minimumIndex, Store.VerifiedCopy verified) throws IOException {
         StorePosition position = stores.position(copy);
         if (position != null && position.appliedIndex() < minimumIndex) {
             throw new IOException("the snapshot is too old: it ends at log index " + position.appliedIndex()
@@ -302,7 +317,7 @@ public final class StoreState implements AutoCloseable {
                 opened.store.abandon();
                 betweenDatabases = true;
             }
-            stores.install(copy, file, Throttle.none());
+            verified.install(file);
             opened = openStore(file);
             betweenDatabases = false;
             corrupt = false;
@@ -389,6 +404,27 @@ public final class StoreState implements AutoCloseable {
             return opened.store.copyTo(target);
         } finally {
             swapping.readLock().unlock();
+        }
+    }
+
+    /**
+     * Pins the key-value database's file, which then includes everything applied before the call. Returns null if a long
+     * read prevents that. A failed write is reported as fatal, as in {@link #save}.
+     */
+    @Nullable PinnedFile pin() throws IOException {
+        requireService();
+        try {
+            persist(); // checkpoint first, so that little is left to do under the write lock
+            writing.lock();
+            try {
+                requireOpen();
+                return opened.store.pin();
+            } finally {
+                writing.unlock();
+            }
+        } catch (StorageException | IOException e) {
+            fatal.accept(e); // outside the lock, because the callback may close this state
+            throw e;
         }
     }
 

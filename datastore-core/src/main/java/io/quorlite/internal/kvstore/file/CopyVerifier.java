@@ -13,12 +13,15 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** Verifies the integrity of a copy of the key-value database file, such as a snapshot or backup. Stateless. */
 public final class CopyVerifier {
@@ -53,15 +56,42 @@ public final class CopyVerifier {
         return verify(copy, throttle, IGNORE);
     }
 
-    /** Verifies a copy like {@link #verify(Path, Throttle)}, and passes each history row to {@code rows}. */
+    /** Verifies a copy like {@link #verify(Path, Throttle)}, and passes each history row to {@code rows}. Without a throttle, a second thread checks the b-trees meanwhile. */
     public static CopiedDatabase verify(Path copy, Throttle throttle, HeadScan.Visitor rows) throws IOException {
         CopiedDatabase metadata = readMetadata(copy);
+        if (!throttle.isNone()) {
+            check(copy, throttle, connection -> {
+                verifyRows(connection, rows);
+                DatabaseCopies.checkTrees(connection);
+            });
+            return metadata;
+        }
+        CompletableFuture<Void> trees = CompletableFuture.runAsync(
+                () -> check(copy, Throttle.none(), DatabaseCopies::checkTrees),
+                task -> DaemonThreads.start("check-trees", task));
+        try {
+            check(copy, throttle, connection -> verifyRows(connection, rows));
+        } finally {
+            var unused = trees.handle((done, failure) -> true).join(); // the caller may change the file afterwards
+        }
+        try {
+            trees.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException finding ? finding : e;
+        }
+        return metadata;
+    }
+
+    private interface Check {
+        void run(Connection connection) throws SQLException;
+    }
+
+    private static void check(Path copy, Throttle throttle, Check check) {
         try (Connection connection = DatabaseCopies.open(copy, throttle)) {
-            verify(connection, rows);
+            check.run(connection);
         } catch (SQLException e) {
             throw StorageException.of("verifying the database copy " + copy, e);
         }
-        return metadata;
     }
 
     /**
@@ -71,10 +101,11 @@ public final class CopyVerifier {
      * @throws CorruptDatabaseException if a check fails
      */
     public static void verify(Connection connection) throws SQLException {
-        verify(connection, IGNORE);
+        verifyRows(connection, IGNORE);
+        DatabaseCopies.checkTrees(connection);
     }
 
-    private static void verify(Connection connection, HeadScan.Visitor rows) throws SQLException {
+    private static void verifyRows(Connection connection, HeadScan.Visitor rows) throws SQLException {
         RecordSum sum = new RecordSum();
         new HistoryRowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
             KeyValue kv = row.withValue();
@@ -85,6 +116,5 @@ public final class CopyVerifier {
         SqliteLeases.load(connection, sum);
         SqliteRecords.load(connection, sum);
         sum.verify(MetaTable.read(connection));
-        DatabaseCopies.checkTrees(connection);
     }
 }

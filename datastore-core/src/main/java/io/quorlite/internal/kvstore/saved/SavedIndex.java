@@ -99,8 +99,8 @@ public final class SavedIndex {
         HeadFile file = new HeadFile(path(HEADS));
         heads = file;
         deletions = new DeletionFile(path(DELETIONS));
-        Replay replay =
-                new Replay(connection, deletions.recover(revision, packed -> HeadScan.exists(connection, packed)), rows);
+        Replay replay = new Replay(
+                connection, deletions.recover(revision, packed -> HeadScan.exists(connection, packed)), rows);
         long offset = 0;
         for (long next; (next = file.visit(offset, Revision.lastOf(revision), replay)) != offset; ) {
             offset = next;
@@ -239,6 +239,17 @@ public final class SavedIndex {
                     path(HEADS),
                     cause.getMessage());
             discard();
+        }
+    }
+
+    /** Moves the closed saved index of a copy, from which no row was deleted, to the database {@code target}. */
+    public void moveTo(Path target) {
+        try {
+            if (exists()) {
+                Files.move(path(HEADS), DatabaseFiles.sibling(target, HEADS), StandardCopyOption.REPLACE_EXISTING);
+            }
+        } catch (IOException e) {
+            fail(e);
         }
     }
 

@@ -25,11 +25,11 @@ final class BlockHashes {
     /**
      * Returns the concatenated hashes of all blocks from {@code offset} to {@code end}. The last block may be short.
      */
-    static byte[] of(FileChannel channel, long offset, long end) throws IOException {
+    static byte[] of(SnapshotBytes content, long offset, long end) throws IOException {
         byte[] all = new byte[count(end - offset) * BYTES];
         for (int block = 0; block * BYTES < all.length; block++) {
             long at = offset + (long) block * BLOCK_BYTES;
-            byte[] hash = hash(channel, at, (int) Math.min(BLOCK_BYTES, end - at));
+            byte[] hash = hash(content, at, (int) Math.min(BLOCK_BYTES, end - at));
             System.arraycopy(hash, 0, all, block * BYTES, BYTES);
         }
         return all;
@@ -38,24 +38,16 @@ final class BlockHashes {
     /** Returns whether the block at {@code offset} matches the hash at index {@code block} of {@code hashes}. */
     static boolean equal(FileChannel channel, long offset, int length, byte[] hashes, int block) throws IOException {
         int from = block * BYTES;
-        return Arrays.equals(hash(channel, offset, length), 0, BYTES, hashes, from, from + BYTES);
+        return Arrays.equals(hash(SnapshotBytes.of(channel), offset, length), 0, BYTES, hashes, from, from + BYTES);
     }
 
-    private static byte[] hash(FileChannel channel, long offset, int length) throws IOException {
+    private static byte[] hash(SnapshotBytes content, long offset, int length) throws IOException {
+        ByteBuffer block = ByteBuffer.allocate(length);
+        content.read(block, offset);
         try {
-            return MessageDigest.getInstance("SHA-256").digest(read(channel, offset, length));
+            return MessageDigest.getInstance("SHA-256").digest(block.array());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is unavailable, although every JDK must provide it", e);
         }
-    }
-
-    static byte[] read(FileChannel channel, long offset, int length) throws IOException {
-        ByteBuffer data = ByteBuffer.allocate(length);
-        while (data.hasRemaining()) {
-            if (channel.read(data, offset + data.position()) < 0) {
-                throw new IOException("the snapshot file ends before offset " + (offset + length));
-            }
-        }
-        return data.array();
     }
 }

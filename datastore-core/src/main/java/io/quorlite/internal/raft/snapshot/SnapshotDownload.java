@@ -12,7 +12,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Downloads another member's snapshot into the staging directory on a dedicated thread. Each chunk is checksummed. The
- * download resumes after a broken connection, and skips blocks that an earlier download left in the file. Finally the
- * file is synced, read back and verified.
+ * download resumes after a broken connection, and skips blocks that an earlier download left in the file.
+ *
+ * <p>A snapshot that the sender has verified is finally read back and compared with the sender's CRC. A live snapshot has
+ * no such CRC. Instead each of its blocks either arrives in this download, or is compared with the sender's by hash.
  */
 public final class SnapshotDownload {
     /** The dependencies that all downloads of a member share. */
@@ -37,21 +41,19 @@ public final class SnapshotDownload {
      * @param appliedIndex the highest log index that the snapshot is known to contain
      * @param exact whether the sender reported that index; otherwise the snapshot may contain later entries
      * @param members the sender's encoded {@link MemberRegistry}; empty if the sender did not report it
+     * @param source the sender's member ID
+     * @param senderVerified whether the sender has verified the snapshot's content
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Received(Path file, long appliedIndex, boolean exact, byte[] members) {}
+    public record Received(
+            Path file, long appliedIndex, boolean exact, byte[] members, long source, boolean senderVerified) {}
+
+    /** A chunk that was requested and has not been written to the file yet. */
+    private record Chunk(long offset, int length, long requestedNanos, CompletableFuture<byte[]> reply) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_MILLIS = 100;
-
-    /** The size of the chunks on a very slow link. */
-    private static final int CHUNK_BYTES_MIN = 16 << 10;
-
-    /** The time that one chunk should take, which is also the progress that a broken connection loses. */
-    private static final long CHUNK_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    private static final int CHUNK_GROWTH_MAX = 4;
 
     /**
      * The pause after a failed snapshot download. Without it the leader would trigger a new download at once and flood
@@ -79,13 +81,17 @@ public final class SnapshotDownload {
     private final long source;
     private final long minIndex;
     private final Context context;
+    private final Runnable beginning;
     private final Consumer<@Nullable Received> ended;
     private final Thread thread;
     private final CompletableFuture<byte[]> cancelled = new CompletableFuture<>();
     private volatile boolean otherSenderAvailable;
     private long progressNanos = System.nanoTime();
     private long receivedBytes;
-    private int chunkBytes = CHUNK_GROWTH_MAX * CHUNK_BYTES_MIN;
+    private final ChunkWindow window = new ChunkWindow();
+    private final Queue<Chunk> inFlight = new ArrayDeque<>();
+    private long arrivedNanos = System.nanoTime(); // when the last chunk arrived
+    private boolean live;
     private boolean hashesSupported = true;
 
     /**
@@ -93,13 +99,23 @@ public final class SnapshotDownload {
      *
      * @param offered identifies the sender, and carries the members' addresses, which a joining member may not know
      * @param minIndex the log index that the snapshot must contain
+     * @param live whether to request a snapshot that the sender does not verify
+     * @param beginning called on the download thread before the staging file is changed
      * @param ended called on the download thread with the snapshot, or with null on failure
      */
-    SnapshotDownload(SnapshotUri offered, long minIndex, Context context, Consumer<@Nullable Received> ended) {
+    SnapshotDownload(
+            SnapshotUri offered,
+            long minIndex,
+            boolean live,
+            Context context,
+            Runnable beginning,
+            Consumer<@Nullable Received> ended) {
         this.offered = offered;
         this.source = offered.source();
         this.minIndex = minIndex;
+        this.live = live;
         this.context = context;
+        this.beginning = beginning;
         this.ended = ended;
         this.thread = DaemonThreads.create("raft-copy-" + Long.toHexString(minIndex), this::run);
     }
@@ -134,6 +150,7 @@ public final class SnapshotDownload {
     private void run() {
         Received received = null;
         try {
+            beginning.run();
             context.registry().merge(offered.members());
             received = fetch();
         } catch (AbortedException e) {
@@ -157,7 +174,8 @@ public final class SnapshotDownload {
             if (!receive(opened)) {
                 continue; // the sender has deleted that snapshot, so open a new one
             }
-            if (Files.size(staged.file()) != opened.length() || SnapshotSender.crcOf(staged.file()) != opened.crc()) {
+            if (Files.size(staged.file()) != opened.length()
+                    || (!live && SnapshotSender.crcOf(staged.file()) != opened.crc())) {
                 throw new IOException("the downloaded snapshot has the wrong size or checksum");
             }
             context.transport().send(source, SnapshotMessages.DONE, SnapshotMessages.longRequest(opened.snapshotId()));
@@ -167,14 +185,15 @@ public final class SnapshotDownload {
                     opened.length(),
                     Math.max(0, opened.length() - receivedBytes));
             boolean exact = opened.appliedIndex() >= minIndex;
-            return new Received(staged.file(), exact ? opened.appliedIndex() : minIndex, exact, opened.members());
+            return new Received(
+                    staged.file(), exact ? opened.appliedIndex() : minIndex, exact, opened.members(), source, !live);
         }
     }
 
     private SnapshotMessages.Opened open() throws AbortedException, InterruptedException {
         byte[] request = SnapshotMessages.longRequest(minIndex);
         while (true) {
-            PeerResponse response = request(SnapshotMessages.OPEN, request);
+            PeerResponse response = request(live ? SnapshotMessages.LIVE : SnapshotMessages.OPEN, request);
             if (response != null && response.outcome() == PeerResponse.Outcome.DONE) {
                 progressNanos = System.nanoTime(); // the sender creating the snapshot counts as progress
                 if (response.value().length > 0) {
@@ -190,23 +209,37 @@ public final class SnapshotDownload {
 
     /** Downloads and syncs the whole snapshot. Returns false if the sender has deleted it. */
     private boolean receive(SnapshotMessages.Opened opened) throws AbortedException, IOException, InterruptedException {
-        long offset = context.staged().begin(source, opened.snapshotId());
+        long resumed = context.staged().begin(source, opened.snapshotId());
         context.staged().requireFreeSpace(opened.length());
         context.staged().publishLength(opened.length());
+        inFlight.clear();
         try (FileChannel channel = context.staged().open()) {
-            while (offset < opened.length()) {
-                long end = Math.min(opened.length(), offset + SnapshotMessages.HASHED_BYTES_MAX);
-                if (!receive(channel, opened.snapshotId(), offset, end)) {
-                    return false;
-                }
-                offset = end;
+            if (!receive(channel, opened.snapshotId(), resumed, opened.length())
+                    || (live && !receive(channel, opened.snapshotId(), 0, resumed))) {
+                return false;
             }
             context.staged().finish(channel, opened.length());
         }
         return true;
     }
 
+    /** Makes the file match the snapshot from {@code offset} to {@code end}. */
     private boolean receive(FileChannel channel, long snapshotId, long offset, long end)
+            throws AbortedException, IOException, InterruptedException {
+        for (long at = offset; at < end; at += SnapshotMessages.HASHED_BYTES_MAX) {
+            if (!requestMissing(channel, snapshotId, at, Math.min(end, at + SnapshotMessages.HASHED_BYTES_MAX))) {
+                return false;
+            }
+        }
+        while (!inFlight.isEmpty()) {
+            if (!writeOldest(channel, snapshotId)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean requestMissing(FileChannel channel, long snapshotId, long offset, long end)
             throws AbortedException, IOException, InterruptedException {
         BitSet presentBlocks = offset < channel.size() ? compare(channel, snapshotId, offset, end) : new BitSet();
         long at = offset;
@@ -215,23 +248,20 @@ public final class SnapshotDownload {
             int next = presentBlocks.get(block) ? presentBlocks.nextClearBit(block) : presentBlocks.nextSetBit(block);
             long until = next < 0 ? end : Math.min(end, offset + (long) next * BlockHashes.BLOCK_BYTES);
             if (!presentBlocks.get(block)) {
-                until = Math.min(until, at + chunkBytes);
-                long begunNanos = System.nanoTime();
-                if (!fetch(channel, snapshotId, at, (int) (until - at))) {
+                until = Math.min(until, at + window.bytes());
+                int length = (int) (until - at);
+                inFlight.add(new Chunk(at, length, System.nanoTime(), requestChunk(snapshotId, at, length)));
+            }
+            while (inFlight.size() >= window.chunks()) {
+                if (!writeOldest(channel, snapshotId)) {
                     return false;
                 }
-                resizeChunks(System.nanoTime() - begunNanos);
             }
             at = until;
-            context.staged().fetchedTo(at);
+            context.staged()
+                    .fetchedTo(inFlight.isEmpty() ? at : inFlight.element().offset());
         }
         return true;
-    }
-
-    /** Adapts the chunk size to the link, given how long the last chunk took, including its retries. */
-    private void resizeChunks(long nanos) {
-        long fitting = chunkBytes * CHUNK_NANOS / Math.max(nanos, CHUNK_NANOS / CHUNK_GROWTH_MAX);
-        chunkBytes = (int) Math.max(CHUNK_BYTES_MIN, Math.min(SnapshotMessages.CHUNK_BYTES_MAX, fitting));
     }
 
     /**
@@ -257,11 +287,19 @@ public final class SnapshotDownload {
         return new BitSet();
     }
 
-    private boolean fetch(FileChannel channel, long snapshotId, long offset, int length)
+    private CompletableFuture<byte[]> requestChunk(long snapshotId, long offset, int length) throws AbortedException {
+        return send(SnapshotMessages.READ, SnapshotMessages.rangeRequest(snapshotId, offset, length));
+    }
+
+    /** Waits for the oldest chunk in flight, retrying it if necessary. Returns false if the sender has deleted the snapshot. */
+    private boolean writeOldest(FileChannel channel, long snapshotId)
             throws AbortedException, IOException, InterruptedException {
-        byte[] request = SnapshotMessages.rangeRequest(snapshotId, offset, length);
-        while (true) {
-            PeerResponse response = request(SnapshotMessages.READ, request);
+        Chunk oldest = inFlight.remove();
+        int length = oldest.length();
+        for (CompletableFuture<byte[]> reply = oldest.reply();
+                ;
+                reply = requestChunk(snapshotId, oldest.offset(), length)) {
+            PeerResponse response = await(SnapshotMessages.READ, reply);
             if (response != null && response.outcome() == PeerResponse.Outcome.REFUSED) {
                 return false;
             }
@@ -269,9 +307,11 @@ public final class SnapshotDownload {
                     ? null
                     : SnapshotMessages.checkedChunk(response.value());
             if (chunk != null && chunk.remaining() == length) {
-                SnapshotStagingFile.write(channel, chunk, offset);
+                SnapshotStagingFile.write(channel, chunk, oldest.offset());
                 receivedBytes += length;
                 progressNanos = System.nanoTime();
+                window.arrived(length, Math.min(progressNanos - oldest.requestedNanos(), progressNanos - arrivedNanos));
+                arrivedNanos = progressNanos;
                 return true;
             }
             pause(PAUSE_MILLIS);
@@ -283,6 +323,10 @@ public final class SnapshotDownload {
      * retried.
      */
     private @Nullable PeerResponse request(int kind, byte[] request) throws AbortedException, InterruptedException {
+        return await(kind, send(kind, request));
+    }
+
+    private CompletableFuture<byte[]> send(int kind, byte[] request) throws AbortedException {
         if (cancelled.isDone()) {
             throw new AbortedException("cancelled");
         }
@@ -290,7 +334,11 @@ public final class SnapshotDownload {
         if (System.nanoTime() - progressNanos > stall) {
             throw new AbortedException("no progress for " + TimeUnit.NANOSECONDS.toSeconds(stall) + " s");
         }
-        CompletableFuture<byte[]> reply = context.transport().call(source, kind, request, CALL_TIMEOUT);
+        return context.transport().call(source, kind, request, CALL_TIMEOUT);
+    }
+
+    private @Nullable PeerResponse await(int kind, CompletableFuture<byte[]> reply)
+            throws AbortedException, InterruptedException {
         try {
             CompletableFuture.anyOf(reply, cancelled).get();
             if (cancelled.isDone()) {
@@ -298,10 +346,13 @@ public final class SnapshotDownload {
             }
             return PeerResponse.decode(reply.join());
         } catch (ExecutionException e) {
-            if (kind == SnapshotMessages.HASHES
-                    && e.getCause() instanceof PeerUnavailableException unavailable
+            if (e.getCause() instanceof PeerUnavailableException unavailable
                     && unavailable.reason() == PeerUnavailableException.Reason.UNHANDLED) {
-                hashesSupported = false; // the sender runs release 0.1
+                if (kind == SnapshotMessages.HASHES) {
+                    hashesSupported = false; // the sender runs release 0.1
+                } else if (kind == SnapshotMessages.LIVE) {
+                    live = false; // the sender runs release 0.3 or older
+                }
             }
             LOG.debug("no response to a snapshot request of kind {}", kind, e);
             return null;

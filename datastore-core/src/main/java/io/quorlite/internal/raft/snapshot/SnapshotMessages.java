@@ -4,6 +4,7 @@ import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.state.Crc;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.PeerKinds;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,19 +15,21 @@ import org.jspecify.annotations.Nullable;
  * OPEN    minimum index (8)                       -> snapshot ID (8) length (8) CRC-32C of the file (4)
  *                                                    applied index (8) members (rest);
  *                                                    empty if the snapshot is still being created: retry
+ * LIVE    as OPEN, but the sender does not verify the snapshot, and the CRC of the file is 0
  * READ    snapshot ID (8) offset (8) length (4)   -> CRC-32C of the chunk (4) chunk (rest)
  * DONE    snapshot ID (8)                         -> empty
  * HASHES  snapshot ID (8) offset (8) length (4)   -> the {@link BlockHashes} of that range
  * </pre>
  *
  * Responses are wrapped in a {@link PeerResponse}. Release 0.1 neither sends nor reads the applied index and the members,
- * and does not support HASHES.
+ * and does not support HASHES. Releases up to 0.3 do not support LIVE.
  */
 public final class SnapshotMessages {
     public static final int OPEN = PeerKinds.SNAPSHOT_FIRST;
     public static final int READ = PeerKinds.SNAPSHOT_FIRST + 1;
     static final int DONE = PeerKinds.SNAPSHOT_FIRST + 2;
     static final int HASHES = PeerKinds.SNAPSHOT_FIRST + 3;
+    public static final int LIVE = PeerKinds.SNAPSHOT_FIRST + 4;
 
     static final int CHUNK_BYTES_MAX = 1 << 20;
     /** The maximum number of bytes that the sender hashes for one HASHES request. */
@@ -81,11 +84,12 @@ public final class SnapshotMessages {
         return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
-    static byte[] chunk(byte[] data) {
-        return ByteBuffer.allocate(CRC_BYTES + data.length)
-                .putInt(Crc.of(data, 0, data.length))
-                .put(data)
-                .array();
+    /** Encodes the response to a READ request. */
+    static byte[] chunk(SnapshotBytes content, long offset, long end) throws IOException {
+        int length = (int) (end - offset);
+        ByteBuffer message = ByteBuffer.allocate(CRC_BYTES + length);
+        content.read(message.position(CRC_BYTES), offset);
+        return message.putInt(0, Crc.of(message.array(), CRC_BYTES, length)).array();
     }
 
     /** Returns the chunk's data, or null if the checksum does not match. */

@@ -3,6 +3,7 @@ package io.quorlite.internal.raft.snapshot;
 import io.quorlite.internal.raft.jraft.InstallGate;
 import io.quorlite.internal.raft.snapshot.SnapshotDownload.Received;
 import io.quorlite.internal.raft.state.FatalFailures;
+import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Replica;
 import io.quorlite.replication.Replication.Installation;
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * continues in either case, even from a former leader, because everything that member applied is committed. If the
  * leader has meanwhile compacted its log past the snapshot, its next request shows that. A newer snapshot is then
  * downloaded, skipping the blocks that both have in common.
+ *
+ * <p>A snapshot that its sender has not verified is verified before SOFAJRaft sees it, because a failed installation
+ * stops the member. If the snapshot is rejected, the next download from that sender is a copy that the sender verifies.
+ * A corrupt sender thus detects its corruption, and is repaired.
  */
 public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
     private static final long CLOSE_MILLIS_MAX = 5_000;
@@ -45,7 +50,10 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
     private @Nullable PendingRequest waiting; // all guarded by this
     private @Nullable SnapshotDownload download;
     private @Nullable Received ready;
-    private boolean installing;
+    private boolean readyVerified; // whether this member has verified and unpacked ready
+    private long suspect; // the member whose last snapshot was rejected, or 0
+    private boolean installing; // includes the verification
+    private @Nullable Thread verifying;
     private boolean closed;
     private long usedNanos = System.nanoTime();
     private CompletableFuture<Void> deletion =
@@ -113,11 +121,21 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
                 return;
             }
             if (!isSatisfied(next)) {
+                boolean live =
+                        replica instanceof LiveSnapshots && next.offered().source() != suspect;
                 ready = null;
-                SnapshotDownload begun = new SnapshotDownload(next.offered(), next.index(), context, this::ended);
+                SnapshotDownload begun = new SnapshotDownload(
+                        next.offered(), next.index(), live, context, this::discardVerified, this::ended);
                 // start before assigning the field, so that the next request retries if no thread can be created
                 begun.start();
                 download = begun;
+                return;
+            }
+            Received received = ready;
+            if (received != null && needsVerification(received, next) && replica instanceof LiveSnapshots verifier) {
+                verifying = DaemonThreads.create("raft-copy-check", () -> verify(verifier, received));
+                verifying.start();
+                installing = true;
                 return;
             }
             waiting = null;
@@ -129,7 +147,69 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
 
     private boolean isSatisfied(PendingRequest next) {
         return (next.localDatabaseSuffices() && replica.appliedIndex() >= next.index())
-                || (ready != null && ready.appliedIndex() >= next.index());
+                || (ready != null
+                        && ready.appliedIndex() >= next.index()
+                        // a LocalInstall needs the file as it was downloaded, but the verification unpacks it
+                        && (next.localDatabaseSuffices() || !readyVerified));
+    }
+
+    /** Returns false for a {@link LocalInstall}, which verifies the parts that it uses and survives a failure. */
+    private boolean needsVerification(Received received, PendingRequest next) {
+        return !received.senderVerified()
+                && !readyVerified
+                && next.localDatabaseSuffices()
+                && replica.appliedIndex() < next.index();
+    }
+
+    private void verify(LiveSnapshots verifier, Received received) {
+        boolean accepted = false;
+        try {
+            verifier.verify(received.file());
+            accepted = true;
+        } catch (IOException | RuntimeException e) {
+            failures.log(
+                    "rejected the snapshot from member " + MemberIds.text(received.source())
+                            + ", and asks that member to verify its database",
+                    e);
+        } finally {
+            if (!accepted) {
+                rejected(received);
+            }
+            synchronized (this) {
+                context.staged().resetProgress();
+                ready = accepted ? received : null;
+                readyVerified = accepted;
+                installing = false;
+            }
+            proceed();
+        }
+    }
+
+    /**
+     * Makes the sender of an unverified snapshot verify its database, by opening a verified snapshot. The sender does so
+     * even if another member becomes the leader and sends the next snapshot.
+     */
+    private void rejected(Received received) {
+        if (received.senderVerified()) {
+            return;
+        }
+        synchronized (this) {
+            suspect = received.source();
+        }
+        byte[] request = SnapshotMessages.longRequest(received.appliedIndex());
+        var unused = context.transport()
+                .call(received.source(), SnapshotMessages.OPEN, request, SnapshotDownload.CALL_TIMEOUT);
+    }
+
+    /** Deletes the files that were unpacked from an unused snapshot. Slow, so the caller must not hold the lock. */
+    private void discardVerified() {
+        try {
+            if (replica instanceof LiveSnapshots verifier) {
+                verifier.discardVerified();
+            }
+        } catch (IOException e) {
+            failures.log("cannot delete the files of an unused snapshot", e);
+        }
     }
 
     private void ended(@Nullable Received received) {
@@ -137,6 +217,10 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
         synchronized (this) {
             download = null;
             ready = received;
+            readyVerified = false;
+            if (received != null && received.senderVerified()) {
+                suspect = 0;
+            }
             if (received == null || (waiting != null && waiting.localDatabaseSuffices() && received.exact())) {
                 // Make the leader resend its InstallSnapshot request, which may be stale: the leader may have compacted
                 // its log past the downloaded snapshot meanwhile.
@@ -153,6 +237,10 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
     @Override
     public synchronized @Nullable Received received(long index) {
         return replica.appliedIndex() >= index ? null : ready;
+    }
+
+    private synchronized @Nullable Received downloaded() {
+        return ready;
     }
 
     private void installed() {
@@ -181,6 +269,7 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
             deletion = begun;
         }
         try {
+            discardVerified();
             context.staged().delete();
         } catch (IOException e) {
             failures.log("cannot delete " + context.staged().file(), e);
@@ -213,6 +302,10 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
                 finished.run();
                 done.complete(null);
             } catch (IOException | RuntimeException e) {
+                Received received = downloaded();
+                if (received != null) {
+                    rejected(received);
+                }
                 discard(copy);
                 finished.run();
                 done.completeExceptionally(e);
@@ -238,15 +331,24 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
     public void close() {
         SnapshotDownload running;
         CompletableFuture<Void> deleting;
+        Thread verifier;
         synchronized (this) {
             closed = true;
             running = download;
             deleting = deletion;
+            verifier = verifying;
         }
         deleting.join(); // wait for the deletion, because another process may own the directory after close
         if (running != null) {
             running.cancel();
             running.join(CLOSE_MILLIS_MAX);
+        }
+        if (verifier != null) {
+            try {
+                verifier.join(); // it writes to the directory too
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

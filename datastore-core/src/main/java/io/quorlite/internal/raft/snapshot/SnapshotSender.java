@@ -12,52 +12,44 @@ import io.quorlite.replication.ReplicationException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates database snapshots for members that lag too far to catch up from the log, and serves them in chunks. Members
  * share an existing snapshot. It is deleted when all of them are done, or after a minute without reads.
  *
+ * <p>A snapshot is normally a {@link LiveSnapshot}, which the receiver verifies. If its transfer takes so long that the
+ * database's WAL grows large, a copy with the same bytes replaces it. A member requests a verified copy instead if it
+ * runs release 0.3, or has rejected a live snapshot. Verifying the copy is how a corrupt sender detects its corruption.
+ *
  * <p>All state is confined to the single thread {@code owner}. Snapshots are created on {@code maker}.
  */
 public final class SnapshotSender {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-    /** The backoff after creating a snapshot failed, which usually means that the disk is full. */
+    /** The minimum backoff after creating a snapshot failed, which usually means that the disk is full. */
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final class Snapshot {
-        final long id;
-        final Path file;
-        final Set<Long> users = new HashSet<>();
-        boolean ready;
-        long appliedIndex;
-        long length;
-        int crc;
-        byte[] members = new byte[0];
-        long usedNanos = System.nanoTime();
+    /**
+     * The backoff as a multiple of the failed attempt's duration. A corrupt member that cannot be repaired thus spends
+     * at most a tenth of its time on snapshots that fail verification.
+     */
+    private static final int FAILURE_FACTOR = 9;
 
-        Snapshot(long id, Path file) {
-            this.id = id;
-            this.file = file;
-        }
+    private static final long WAL_POLL_MILLIS = 500;
 
-        byte[] opened() {
-            return new SnapshotMessages.Opened(id, length, crc, appliedIndex, members).encode();
-        }
-    }
+    /** The {@link LiveSnapshot#walShare} at which a snapshot is dropped, because its copy is still not complete. */
+    private static final int WAL_SHARE_MAX = 4;
 
     private final Replica replica;
     private final MemberRegistry registry;
@@ -65,9 +57,9 @@ public final class SnapshotSender {
     private final ScheduledExecutorService owner;
     private final ScheduledExecutorService maker;
     private final FatalFailures failures;
-    private final TreeMap<Long, Snapshot> snapshots = new TreeMap<>();
+    private final TreeMap<Long, OfferedSnapshot> snapshots = new TreeMap<>();
     private @Nullable String lastFailure;
-    private long failedNanos;
+    private long retryNanos;
     private long nextId = System.nanoTime(); // must not collide with the IDs of an earlier process run
 
     public SnapshotSender(
@@ -86,82 +78,143 @@ public final class SnapshotSender {
     }
 
     public void serve(PeerTransport transport) {
-        transport.handle(SnapshotMessages.OPEN, this::open, owner);
+        transport.handle(SnapshotMessages.OPEN, (from, request, reply) -> open(from, request, reply, true), owner);
+        transport.handle(SnapshotMessages.LIVE, (from, request, reply) -> open(from, request, reply, false), owner);
         transport.handle(SnapshotMessages.READ, this::read, owner);
         transport.handle(SnapshotMessages.DONE, this::done, owner);
         transport.handle(SnapshotMessages.HASHES, this::hashes, owner);
         owner.scheduleWithFixedDelay(this::deleteUnused, 10, 10, TimeUnit.SECONDS);
     }
 
-    private void open(long from, byte[] request, PeerReply reply) {
+    private void open(long from, byte[] request, PeerReply reply, boolean verified) {
         if (request.length != Long.BYTES) {
             reply.fail("malformed request to open a snapshot");
             return;
         }
         long leastIndex = ByteBuffer.wrap(request).getLong();
         String failure = lastFailure;
-        if (failure != null && System.nanoTime() - failedNanos < FAILURE_NANOS) {
+        if (failure != null && System.nanoTime() - retryNanos < 0) {
             reply.send(PeerResponse.failed(new ReplicationException(Kind.OVERLOADED, failure)));
             return;
         }
-        Snapshot snapshot = suitableSnapshot(leastIndex);
+        OfferedSnapshot snapshot = suitableSnapshot(leastIndex, verified);
         releaseOtherSnapshots(from, snapshot);
         snapshot.users.add(from);
         snapshot.usedNanos = System.nanoTime();
-        reply.send(PeerResponse.done(snapshot.ready ? snapshot.opened() : new byte[0]));
+        reply.send(PeerResponse.done(snapshot.opened == null ? new byte[0] : snapshot.opened.encode()));
     }
 
     /**
      * Unregisters {@code member} as a reader of all snapshots except {@code snapshot}, and deletes those that become
      * unused. A member downloads one snapshot at a time.
      */
-    private void releaseOtherSnapshots(long member, Snapshot snapshot) {
-        for (Snapshot other : List.copyOf(snapshots.values())) {
-            if (other != snapshot && other.users.remove(member) && other.users.isEmpty() && other.ready) {
+    private void releaseOtherSnapshots(long member, OfferedSnapshot snapshot) {
+        for (OfferedSnapshot other : List.copyOf(snapshots.values())) {
+            if (other != snapshot && other.users.remove(member) && other.users.isEmpty() && other.opened != null) {
                 delete(other);
             }
         }
     }
 
-    private Snapshot suitableSnapshot(long leastIndex) {
-        for (Snapshot snapshot : snapshots.values()) {
+    private OfferedSnapshot suitableSnapshot(long leastIndex, boolean verified) {
+        for (OfferedSnapshot snapshot : snapshots.values()) {
             // A snapshot that is still being created will reach the requested index, because the database is never
             // behind the index that an InstallSnapshot request names.
-            if (!snapshot.ready || snapshot.appliedIndex >= leastIndex) {
+            if (snapshot.verified == verified
+                    && (snapshot.opened == null || snapshot.opened.appliedIndex() >= leastIndex)) {
                 return snapshot;
             }
         }
-        Snapshot made = new Snapshot(nextId, staging.resolve("copy-" + Long.toHexString(nextId)));
+        OfferedSnapshot made =
+                new OfferedSnapshot(nextId, staging.resolve("copy-" + Long.toHexString(nextId)), verified);
         nextId++;
         snapshots.put(made.id, made);
         maker.execute(() -> make(made));
         return made;
     }
 
-    private void make(Snapshot snapshot) {
+    private void make(OfferedSnapshot snapshot) {
+        long begunNanos = System.nanoTime();
         try {
-            DatabaseCopy info = replica.copyTo(snapshot.file);
-            long length = Files.size(snapshot.file);
-            int crc = crcOf(snapshot.file);
-            // The member list is at least as new as the snapshot, because entries are applied to it before the
-            // database.
-            byte[] members = registry.encoded();
-            owner.execute(() -> {
-                lastFailure = null;
-                snapshot.members = members;
-                snapshot.appliedIndex = info.appliedIndex();
-                snapshot.length = length;
-                snapshot.crc = crc;
-                snapshot.usedNanos = System.nanoTime();
-                snapshot.ready = true;
-            });
+            if (snapshot.verified || !(replica instanceof LiveSnapshots source)) {
+                offerCopy(snapshot, replica.copyTo(snapshot.file));
+                return;
+            }
+            LiveSnapshot live = source.pin(snapshot.file.resolveSibling(snapshot.file.getFileName() + "-rest"));
+            if (live == null) {
+                offerCopy(snapshot, source.copyUnverified(snapshot.file));
+            } else {
+                offer(snapshot, live, live.length(), 0, live.appliedIndex());
+            }
         } catch (IOException | RuntimeException e) {
             failures.log("cannot create a snapshot of the database", e);
+            long endNanos = System.nanoTime();
             owner.execute(() -> {
                 lastFailure = "cannot create a snapshot of the database: " + e.getMessage();
-                failedNanos = System.nanoTime();
+                retryNanos = endNanos + Math.max(FAILURE_NANOS, FAILURE_FACTOR * (endNanos - begunNanos));
                 delete(snapshot);
             });
+        }
+    }
+
+    private void offerCopy(OfferedSnapshot snapshot, DatabaseCopy copy) throws IOException {
+        int crc = snapshot.verified ? crcOf(snapshot.file) : 0;
+        offer(snapshot, null, Files.size(snapshot.file), crc, copy.appliedIndex());
+    }
+
+    private void offer(OfferedSnapshot snapshot, @Nullable LiveSnapshot live, long length, int crc, long appliedIndex) {
+        // The member list is at least as new as the snapshot, because entries are applied to it before the database.
+        byte[] members = registry.encoded();
+        owner.execute(() -> {
+            lastFailure = null;
+            snapshot.opened = new SnapshotMessages.Opened(snapshot.id, length, crc, appliedIndex, members);
+            snapshot.usedNanos = System.nanoTime();
+            snapshot.live = live;
+            if (live != null) {
+                snapshot.walWatch = owner.scheduleWithFixedDelay(
+                        () -> watchWal(snapshot, live), WAL_POLL_MILLIS, WAL_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        });
+    }
+
+    private void watchWal(OfferedSnapshot snapshot, LiveSnapshot live) {
+        double share = live.walShare();
+        if (share >= 1 && !snapshot.copying) {
+            LOG.info("the WAL has grown during a snapshot transfer, so the rest is sent from a copy of the database");
+            snapshot.copying = true;
+            maker.execute(() -> replaceByCopy(snapshot, live));
+        } else if (share >= WAL_SHARE_MAX) {
+            LOG.warn(
+                    "dropped a snapshot because the WAL grew faster than the copy; the transfer continues from a new one");
+            delete(snapshot);
+        }
+    }
+
+    /** Replaces a live snapshot with a copy. On failure the receivers open a new snapshot, and fetch the blocks that differ. */
+    private void replaceByCopy(OfferedSnapshot snapshot, LiveSnapshot live) {
+        try {
+            snapshot.copyFrom(live);
+            owner.execute(() -> copied(snapshot));
+        } catch (IOException | RuntimeException e) {
+            owner.execute(() -> {
+                if (snapshots.containsKey(snapshot.id)) {
+                    LOG.warn(
+                            "dropped a snapshot that cannot be copied; the transfer continues from a new one: {}",
+                            e.getMessage());
+                }
+                delete(snapshot);
+            });
+        }
+    }
+
+    private void copied(OfferedSnapshot snapshot) {
+        try {
+            snapshot.unpin();
+        } catch (IOException e) {
+            failures.log("cannot release the database after copying it", e);
+        }
+        if (!snapshots.containsKey(snapshot.id)) {
+            delete(snapshot); // the transfer ended during the copy
         }
     }
 
@@ -177,9 +230,7 @@ public final class SnapshotSender {
     }
 
     private void read(long from, byte[] request, PeerReply reply) {
-        respondWithRange(from, request, reply, SnapshotMessages.CHUNK_BYTES_MAX, (channel, offset, end) -> {
-            return SnapshotMessages.chunk(BlockHashes.read(channel, offset, (int) (end - offset)));
-        });
+        respondWithRange(from, request, reply, SnapshotMessages.CHUNK_BYTES_MAX, SnapshotMessages::chunk);
     }
 
     private void hashes(long from, byte[] request, PeerReply reply) {
@@ -188,7 +239,7 @@ public final class SnapshotSender {
 
     /** Computes the response for a byte range of a snapshot. */
     private interface RangeReader {
-        byte[] read(FileChannel channel, long offset, long end) throws IOException;
+        byte[] read(SnapshotBytes content, long offset, long end) throws IOException;
     }
 
     private void respondWithRange(long from, byte[] request, PeerReply reply, int bytesMax, RangeReader part) {
@@ -200,18 +251,19 @@ public final class SnapshotSender {
         long snapshotId = in.getLong();
         long offset = in.getLong();
         int wanted = Math.min(in.getInt(), bytesMax);
-        Snapshot snapshot = snapshots.get(snapshotId);
-        if (snapshot == null || !snapshot.ready || offset < 0 || offset >= snapshot.length || wanted < 1) {
+        OfferedSnapshot snapshot = snapshots.get(snapshotId);
+        long length = snapshot == null || snapshot.opened == null ? 0 : snapshot.opened.length();
+        if (snapshot == null || offset < 0 || offset >= length || wanted < 1) {
             reply.send(PeerResponse.failed(new ReplicationException(
                     Kind.NOT_LEADER, "snapshot " + snapshotId + " is unavailable or has no data at offset " + offset)));
             return;
         }
         snapshot.users.add(from);
         snapshot.usedNanos = System.nanoTime();
-        try (FileChannel channel = FileChannel.open(snapshot.file, StandardOpenOption.READ)) {
-            reply.send(PeerResponse.done(part.read(channel, offset, Math.min(snapshot.length, offset + wanted))));
+        try {
+            reply.send(PeerResponse.done(part.read(snapshot, offset, Math.min(length, offset + wanted))));
         } catch (IOException e) {
-            failures.log("cannot read " + snapshot.file, e);
+            failures.log("cannot read the snapshot that is being sent", e);
             delete(snapshot);
             reply.fail("cannot read the snapshot file");
         }
@@ -219,7 +271,7 @@ public final class SnapshotSender {
 
     private void done(long from, byte[] request, PeerReply reply) {
         if (request.length == Long.BYTES) {
-            Snapshot snapshot = snapshots.get(ByteBuffer.wrap(request).getLong());
+            OfferedSnapshot snapshot = snapshots.get(ByteBuffer.wrap(request).getLong());
             if (snapshot != null && snapshot.users.remove(from) && snapshot.users.isEmpty()) {
                 delete(snapshot);
             }
@@ -229,23 +281,17 @@ public final class SnapshotSender {
 
     private void deleteUnused() {
         long now = System.nanoTime();
-        for (Iterator<Snapshot> all = snapshots.values().iterator(); all.hasNext(); ) {
-            Snapshot snapshot = all.next();
-            if (snapshot.ready && now - snapshot.usedNanos > UNUSED_NANOS_MAX) {
-                all.remove();
-                deleteFile(snapshot);
+        for (OfferedSnapshot snapshot : List.copyOf(snapshots.values())) {
+            if (snapshot.opened != null && now - snapshot.usedNanos > UNUSED_NANOS_MAX) {
+                delete(snapshot);
             }
         }
     }
 
-    private void delete(Snapshot snapshot) {
+    private void delete(OfferedSnapshot snapshot) {
         snapshots.remove(snapshot.id);
-        deleteFile(snapshot);
-    }
-
-    private void deleteFile(Snapshot snapshot) {
         try {
-            Files.deleteIfExists(snapshot.file);
+            snapshot.delete();
         } catch (IOException e) {
             failures.log("cannot delete " + snapshot.file, e);
         }

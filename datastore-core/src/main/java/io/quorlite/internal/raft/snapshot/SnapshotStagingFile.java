@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
+import java.util.Objects;
 
 /**
  * The staging file into which snapshots are downloaded. Content left by an earlier attempt is reused: a download of the
@@ -50,7 +51,7 @@ public class SnapshotStagingFile {
 
     /** Records that the file matches the current snapshot up to {@code offset}. */
     void fetchedTo(long offset) {
-        fetched = offset;
+        fetched = Math.max(fetched, offset);
     }
 
     /** Discards the download progress, so that the next download compares the file from the beginning. */
@@ -79,8 +80,12 @@ public class SnapshotStagingFile {
      *     needs
      */
     void requireFreeSpace(long length) throws IOException {
+        requireFreeSpace(file, length);
+    }
+
+    static void requireFreeSpace(Path file, long length) throws IOException {
         long existingBytes = Files.exists(file) ? Files.size(file) : 0;
-        long free = freeBytes(staging);
+        long free = freeBytes(Objects.requireNonNull(file.getParent()));
         if (free < length - existingBytes + length / FREE_SHARE) {
             throw new IOException(
                     "not enough disk space for a snapshot of " + length + " bytes: " + free + " bytes are free");

@@ -227,6 +227,7 @@ public final class SqlDatabases implements AutoCloseable {
                 replaced.close();
             }
             dropped.await(copy.getKey());
+            directory.create();
             DatabaseFiles.replace(copy.getValue(), directory.file(copy.getKey()));
         }
     }

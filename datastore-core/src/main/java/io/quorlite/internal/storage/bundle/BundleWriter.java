@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -22,9 +23,18 @@ public final class BundleWriter implements Closeable {
     private final List<Part> parts = new ArrayList<>();
 
     public BundleWriter(Path first) throws IOException {
-        this.channel = FileChannel.open(first, StandardOpenOption.WRITE);
-        this.firstBytes = channel.size();
-        var unused = channel.position(firstBytes);
+        this(FileChannel.open(first, StandardOpenOption.WRITE, StandardOpenOption.APPEND), Files.size(first));
+    }
+
+    private BundleWriter(FileChannel channel, long firstBytes) {
+        this.channel = channel;
+        this.firstBytes = firstBytes;
+    }
+
+    /** Creates the file {@code tail} for the part of a bundle that follows a first file of {@code firstBytes} bytes. */
+    public static BundleWriter ofTail(Path tail, long firstBytes) throws IOException {
+        return new BundleWriter(
+                FileChannel.open(tail, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW), firstBytes);
     }
 
     /**

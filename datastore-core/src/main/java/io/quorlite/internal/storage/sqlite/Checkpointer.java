@@ -8,10 +8,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
@@ -107,6 +109,9 @@ public final class Checkpointer implements AutoCloseable {
      */
     private volatile long restartFromBytes = WAL_BYTES_MAX;
 
+    /** Whether the WAL still has the frames that accumulated behind a {@link PinnedFile}, too many for the writer thread to copy. */
+    private volatile boolean backlog;
+
     // used only by the writer thread
     private long bytesSincePassive;
     private long bytesSynced; // the synced part of bytesSincePassive
@@ -161,6 +166,35 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
+     * Completes a checkpoint and then pins the database file. The order matters: a reader that began earlier would let
+     * the rest of the checkpoint change the file. Only the writer thread may call this, between batches.
+     *
+     * @return null if an older reader or a full disk prevented the checkpoint
+     */
+    public @Nullable PinnedFile pin() throws IOException {
+        boolean oversized = database.walBytes() > WAL_BYTES_LIMIT; // the pin measures the WAL by its file size
+        running.lock();
+        if (!restart(RESTART_WAIT_MILLIS_AT_LIMIT, oversized)) {
+            return null;
+        }
+        try {
+            return database.pin(() -> lowDiskSpace, this::unpinned);
+        } catch (SQLException e) {
+            throw StorageException.of("pinning the database file", e);
+        }
+    }
+
+    private void unpinned() {
+        backlog = true;
+        checkpointDue = true;
+        try {
+            wake();
+        } catch (RejectedExecutionException e) {
+            // The database is closing, which releases its pins.
+        }
+    }
+
+    /**
      * Reports that a batch of {@code entries} log entries was committed and wrote about {@code bytes} bytes, which may
      * trigger a sync or checkpoint. Must not be called inside a transaction, because it may reset the WAL.
      */
@@ -178,7 +212,8 @@ public final class Checkpointer implements AutoCloseable {
         bytesSincePassive += bytes;
         batchesSincePassive += batches;
         entriesSincePassive += entries;
-        if (restartDue && running.tryLock()) { // if persist() holds the lock, the reset is tried later
+        boolean held = database.isPinned() || backlog; // a reset would fail or take long, while writes wait
+        if (restartDue && !held && running.tryLock()) { // if persist() holds the lock, the reset is tried later
             restartDue = false;
             long from = restartFromBytes;
             restartFromBytes = restart(RESTART_WAIT_MILLIS) ? WAL_BYTES_MAX : from + RETRY_BYTES;
@@ -197,7 +232,7 @@ public final class Checkpointer implements AutoCloseable {
         batchesSincePassive = 0;
         entriesSincePassive = 0;
         long wal = database.walBytes();
-        if (wal >= (lowDiskSpace ? WAL_BYTES_LOW_DISK : waitAtBytes)) {
+        if (!held && wal >= (lowDiskSpace ? WAL_BYTES_LOW_DISK : waitAtBytes)) {
             running.lock();
             boolean restarted = restart(RESTART_WAIT_MILLIS_AT_LIMIT);
             waitAtBytes = restarted ? WAL_BYTES_LIMIT : wal + RETRY_BYTES;
@@ -269,10 +304,18 @@ public final class Checkpointer implements AutoCloseable {
             return;
         }
         checkpointDue = false;
+        boolean catchingUp = backlog;
+        if (!catchingUp && database.isPinned()) {
+            database.syncWal(); // a checkpoint would sort the whole WAL and copy nothing
+            return;
+        }
         long frames = checkpoint();
         // Sync now, so that the writer thread has little to sync when it later resets the WAL.
         database.syncFile();
         restartDue = frames * frameBytes >= restartFromBytes;
+        if (catchingUp) {
+            backlog = false;
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorlite.internal.storage.sqlite;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
@@ -24,7 +28,7 @@ import org.sqlite.SQLiteOpenMode;
  * replayed from the Raft log, which is compacted only up to the index that {@link Checkpointer#persist()} returned.
  *
  * <p>No other code in this process may open and close the database file, because POSIX releases all of a process's
- * locks on a file when any descriptor of it is closed. For this reason, the channel used for syncing is closed last.
+ * locks on a file when any descriptor of it is closed. For this reason, the descriptors for syncing and for {@link PinnedFile} are closed last.
  *
  * @param <R> the type that reads the tables on one connection
  */
@@ -58,6 +62,10 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     private final SQLiteConnection writer;
     private final Tables<R> tables;
     private final ReadPool<R> readers;
+    private final Set<PinnedFile> pins = ConcurrentHashMap.newKeySet();
+
+    /** The descriptor through which pins read, once one exists. Not a channel, which an interrupted reader would close. */
+    private volatile @Nullable RandomAccessFile pinnedBytes;
 
     private SqliteDatabase(
             Path file,
@@ -239,6 +247,35 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         }
     }
 
+    /**
+     * Pins the file for {@link Checkpointer#pin}, which has just completed a checkpoint.
+     *
+     * @param released runs after the pin is released
+     */
+    PinnedFile pin(BooleanSupplier lowDiskSpace, Runnable released) throws IOException, SQLException {
+        RandomAccessFile bytes = pinnedBytes;
+        if (bytes == null) {
+            bytes = new RandomAccessFile(file.toFile(), "r");
+            pinnedBytes = bytes;
+        }
+        Connection transaction = openSnapshot();
+        try {
+            PinnedFile pin = new PinnedFile(this, transaction, bytes, lowDiskSpace, closed -> {
+                released.run();
+                pins.remove(closed);
+            });
+            pins.add(pin);
+            return pin;
+        } catch (SQLException | RuntimeException e) {
+            transaction.close();
+            throw e;
+        }
+    }
+
+    boolean isPinned() {
+        return !pins.isEmpty();
+    }
+
     private SQLiteConnection connectReader() {
         try {
             return connect(file, "", true, caches.readerKib());
@@ -290,6 +327,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     /** Closes the readers, then the writer. As the last connection, the writer checkpoints the WAL and deletes it. */
     @Override
     public void close() {
+        pins.forEach(PinnedFile::close);
         readers.close();
         closeWriter();
         closeChannel();
@@ -300,6 +338,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
      * SQLite checkpoints when the last connection closes, unless that connection is read-only.
      */
     public void abandon() {
+        pins.forEach(PinnedFile::close);
         closeWriter();
         readers.close();
         closeChannel();
@@ -316,6 +355,10 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     private void closeChannel() {
         try {
             channel.close();
+            RandomAccessFile bytes = pinnedBytes;
+            if (bytes != null) {
+                bytes.close();
+            }
         } catch (IOException e) {
             throw new StorageException("cannot close " + file, e);
         }

@@ -52,6 +52,11 @@ public final class Throttle {
         return new Throttle(writes);
     }
 
+    /** Returns whether this throttle never sleeps, so that the work may also use several threads. */
+    public boolean isNone() {
+        return writes == null;
+    }
+
     /**
      * Sleeps if at least 5 ms have passed since the last sleep or check, and the member has applied writes in that
      * time. The throttled work should call this frequently.

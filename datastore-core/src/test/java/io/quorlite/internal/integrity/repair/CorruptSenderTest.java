@@ -1,0 +1,130 @@
+package io.quorlite.internal.integrity.repair;
+
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
+import static io.quorlite.testing.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.GrowingCluster;
+import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.internal.kvstore.file.FileFault;
+import io.quorlite.internal.node.MemberNode;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests a join through a leader whose database is corrupt, although no read has noticed that. */
+@Full
+@RealTime
+@SafetyVerdict
+@Timeout(180)
+class CorruptSenderTest {
+    @TempDir
+    Path temp;
+
+    private GrowingCluster cluster;
+    private Datastore sender;
+
+    @BeforeEach
+    void startLeader() throws Exception {
+        cluster = new GrowingCluster(temp, settings -> settings.logTailEntries(0));
+        sender = cluster.start("n1");
+        await("the cluster's version", () -> sender.version().isAtLeast(0, 2));
+        get(sender.databases().create("app"));
+        TestSqlClient.repeat(cluster::leader, "app", "CREATE TABLE notes AS SELECT hex(zeroblob(50000)) AS note");
+        for (int i = 0; i < 60; i++) {
+            put(sender, "k" + i, FileFault.VALUE);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"VALUE_BIT", "INTERIOR_KEY"})
+    void joiningMemberGetsIntactDataAndSenderIsRepaired(FileFault fault) throws Exception {
+        addVotersAndCompactLogs();
+        MemberNode node = DatastoreAccess.node(sender);
+        fault.injectInto(cluster.directory("n1").resolve("db/quorlite.db"));
+
+        Datastore joined = cluster.addLearner("n4", 4);
+
+        await("the sender's repair", () -> node.integrity().rebuilds() == 1);
+        requireIntact(joined);
+        requireIntact(sender);
+    }
+
+    @Test
+    void corruptSqlDatabaseIsNotSpreadAndIsRepaired() throws Exception {
+        cluster.stop("n1"); // moves the note from the WAL to the file
+        sender = cluster.start("n1");
+        addVotersAndCompactLogs();
+        try (RandomAccessFile file = new RandomAccessFile(
+                cluster.directory("n1").resolve("db/sql/1.db").toFile(), "rw")) {
+            file.seek(file.length() - 10_000); // in an overflow page of the note
+            file.write('1');
+        }
+
+        Datastore joined = cluster.addLearner("n4", 4);
+
+        await(
+                "the sender's repair",
+                () -> DatastoreAccess.node(sender).sql().rebuild().done() == 1);
+        requireIntact(joined);
+        requireIntact(sender);
+    }
+
+    @Test
+    void onlyVoterReportsItsCorruptionAndJoiningMemberInstallsNothing() throws Exception {
+        get(sender.compactLog());
+        FileFault.VALUE_BIT.injectInto(cluster.directory("n1").resolve("db/quorlite.db"));
+
+        Datastore joining = cluster.addLearner("n2", 2);
+
+        await(
+                "the sender's finding",
+                () -> DatastoreAccess.node(sender).integrity().isCorrupt());
+        assertThat(joining.status().appliedIndex()).isZero();
+        assertThat(joining.terminated()).isNotDone();
+        put(sender, "still", "served");
+    }
+
+    private void addVotersAndCompactLogs() throws Exception {
+        cluster.addVoter("n2", 2);
+        cluster.addVoter("n3", 3);
+        cluster.awaitEqual();
+        for (String name : new String[] {"n1", "n2", "n3"}) {
+            get(cluster.member(name).compactLog()); // also checkpoints the databases
+        }
+        await("the sender's leadership", () -> {
+            DatastoreAccess.node(cluster.leader())
+                    .replication()
+                    .transferLeadership(GrowingCluster.id(sender))
+                    .handle((done, failure) -> true)
+                    .get();
+            return sender.status().replication().isLeader();
+        });
+    }
+
+    private void requireIntact(Datastore member) throws Exception {
+        cluster.awaitCaughtUp(4);
+        assertThat(member.terminated()).isNotDone();
+        DatastoreAccess.node(member).state().checkIntegrity();
+        assertThat(TestSqlClient.awaitValues(member, "app", "SELECT instr(note, '1') FROM notes"))
+                .containsExactly(0L);
+        cluster.awaitEqual();
+    }
+}
