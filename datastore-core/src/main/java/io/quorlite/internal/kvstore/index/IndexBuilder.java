@@ -2,128 +2,114 @@ package io.quorlite.internal.kvstore.index;
 
 import io.quorlite.internal.mvcc.KeyState;
 import io.quorlite.mvcc.Bytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a key index from versions that arrive in revision order, as in a scan of the history. The index has no readers
- * until it is built, so chunks are filled in place. Single use, not thread-safe.
+ * Builds a key index from versions that arrive in revision order, as in a scan of the history. Single use, not
+ * thread-safe.
+ *
+ * <p>The builder finds a key's earlier versions in a hash table, and sorts the keys once at the end. Searching a sorted
+ * structure for each version would miss the CPU cache at almost every comparison.
  */
 public final class IndexBuilder {
-    /**
-     * The chunks (sorted groups of adjacent keys) built so far, in key order. None is empty, except the first one
-     * before any key is added.
-     */
-    private final List<MutableChunk> chunks = new ArrayList<>(List.of(new MutableChunk()));
+    /** The keys per chunk. If the chunks were full, almost every new key after a restart would split one. */
+    static final int CHUNK_KEYS = KeyChunk.KEYS_MAX / 4 * 3;
+
+    private static final VarHandle WORD = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long MULTIPLIER = 0x9e37_79b9_7f4a_7c15L;
+
+    /** Random, so that clients cannot choose keys that collide. The finished index does not depend on it. */
+    private final long seed = ThreadLocalRandom.current().nextLong();
+
+    // A key's number is its position in these arrays.
+    private Bytes[] keys = new Bytes[64];
+    private KeyHistory[] histories = new KeyHistory[64];
+    private int count;
+
+    /** A table with linear probing. A slot is 0, or holds a key's hash in its upper half and the key's number plus 1. */
+    private long[] slots = new long[128];
 
     /** Adds a version and returns the metadata of the key's previous version, or null if the key did not exist. */
     public @Nullable KeyState append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
-        int number = chunkOf(key);
-        MutableChunk chunk = chunks.get(number);
-        int at = chunk.search(key);
-        if (at < 0) {
-            KeyHistory created = new KeyHistory();
-            created.append(packed, tombstone, createRevision, version);
-            insert(number, -at - 1, key, created, packed);
-            return null;
-        }
-        KeyHistory history = chunk.histories[at];
-        KeyState before = history.latest();
-        if ((before == null) != tombstone) {
-            chunk.aliveSince = packed; // the key was created or deleted
-        }
-        history.append(packed, tombstone, createRevision, version);
-        return before;
-    }
-
-    private void insert(int number, int at, Bytes key, KeyHistory history, long packed) {
-        MutableChunk chunk = chunks.get(number);
-        if (chunk.size < KeyChunk.KEYS_MAX) {
-            chunk.insert(at, key, history, packed);
-            return;
-        }
-        // Split the full chunk in half. If the key is greater than all others, start a new chunk instead, so that keys
-        // added in ascending order produce full chunks.
-        int half = number == chunks.size() - 1 && at == chunk.size ? chunk.size : chunk.size / 2;
-        MutableChunk high = chunk.cut(half);
-        chunks.add(number + 1, high);
-        if (at < half) {
-            chunk.insert(at, key, history, packed);
-        } else {
-            high.insert(at - half, key, history, packed);
-        }
-    }
-
-    /** Returns the index of the last chunk that starts at or before {@code key}, or 0 if there is none. */
-    private int chunkOf(Bytes key) {
-        int low = 0;
-        int high = chunks.size() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (chunks.get(middle).keys[0].compareTo(key) <= 0) {
-                low = middle;
-            } else {
-                high = middle - 1;
+        int hash = hash(key.unsafeArray());
+        int at = hash & (slots.length - 1);
+        for (long slot; (slot = slots[at]) != 0; at = (at + 1) & (slots.length - 1)) {
+            if ((int) (slot >>> 32) == hash && keys[(int) slot - 1].equals(key)) {
+                KeyHistory history = histories[(int) slot - 1];
+                KeyState before = history.latest();
+                history.append(packed, tombstone, createRevision, version);
+                return before;
             }
         }
-        return low;
+        if (count == keys.length) {
+            keys = Arrays.copyOf(keys, count + count / 2);
+            histories = Arrays.copyOf(histories, keys.length);
+        }
+        keys[count] = key;
+        histories[count] = new KeyHistory();
+        histories[count].append(packed, tombstone, createRevision, version);
+        slots[at] = (long) hash << 32 | ++count;
+        if (count > slots.length / 4 * 3) {
+            growTable();
+        }
+        return null;
+    }
+
+    private void growTable() {
+        long[] larger = new long[2 * slots.length];
+        for (long slot : slots) {
+            if (slot != 0) {
+                int at = (int) (slot >>> 32) & (larger.length - 1);
+                while (larger[at] != 0) {
+                    at = (at + 1) & (larger.length - 1);
+                }
+                larger[at] = slot;
+            }
+        }
+        slots = larger;
+    }
+
+    private int hash(byte[] key) {
+        long hash = mix(seed + key.length);
+        int at = 0;
+        for (; at + Long.BYTES <= key.length; at += Long.BYTES) {
+            hash = mix(hash ^ (long) WORD.get(key, at));
+        }
+        long rest = 0;
+        for (; at < key.length; at++) {
+            rest = rest << 8 | (key[at] & 0xff);
+        }
+        return (int) mix(mix(hash ^ rest));
+    }
+
+    private static long mix(long bits) {
+        return bits * MULTIPLIER ^ Math.multiplyHigh(bits, MULTIPLIER);
     }
 
     /** Returns the finished index. Nothing may be added afterwards. */
     public KeyIndex build() {
-        return new KeyIndex(chunks.stream().map(MutableChunk::chunk).toList());
-    }
-
-    /** A {@link KeyChunk} under construction. */
-    private static final class MutableChunk {
-        private final Bytes[] keys = new Bytes[KeyChunk.KEYS_MAX];
-        private final KeyHistory[] histories = new KeyHistory[KeyChunk.KEYS_MAX];
-        private int size;
-        private long aliveSince;
-
-        /** Searches for {@code key}, with the result convention of {@link Arrays#binarySearch(Object[], Object)}. */
-        int search(Bytes key) {
-            int low = 0;
-            int high = size;
-            while (low < high) {
-                int middle = (low + high) >>> 1;
-                int order = keys[middle].compareTo(key);
-                if (order == 0) {
-                    return middle;
-                }
-                if (order < 0) {
-                    low = middle + 1;
-                } else {
-                    high = middle;
-                }
+        slots = new long[0]; // the sort needs the memory
+        int[] order = KeySort.order(keys, count);
+        List<KeyChunk> chunks = new ArrayList<>();
+        for (int from = 0; from < count; from += CHUNK_KEYS) {
+            int size = Math.min(CHUNK_KEYS, count - from);
+            Bytes[] chunkKeys = new Bytes[size];
+            KeyHistory[] chunkHistories = new KeyHistory[size];
+            long aliveSince = 0;
+            for (int i = 0; i < size; i++) {
+                chunkKeys[i] = keys[order[from + i]];
+                chunkHistories[i] = histories[order[from + i]];
+                aliveSince = Math.max(aliveSince, chunkHistories[i].createdOrDeletedAt());
             }
-            return -low - 1;
+            chunks.add(KeyChunk.of(chunkKeys, chunkHistories, aliveSince));
         }
-
-        void insert(int at, Bytes key, KeyHistory history, long packed) {
-            System.arraycopy(keys, at, keys, at + 1, size - at);
-            System.arraycopy(histories, at, histories, at + 1, size - at);
-            keys[at] = key;
-            histories[at] = history;
-            size++;
-            aliveSince = packed;
-        }
-
-        /** Moves the keys from position {@code from} onward into a new chunk, and returns that chunk. */
-        MutableChunk cut(int from) {
-            MutableChunk rest = new MutableChunk();
-            rest.size = size - from;
-            rest.aliveSince = aliveSince;
-            System.arraycopy(keys, from, rest.keys, 0, rest.size);
-            System.arraycopy(histories, from, rest.histories, 0, rest.size);
-            size = from;
-            return rest;
-        }
-
-        KeyChunk chunk() {
-            return KeyChunk.of(Arrays.copyOf(keys, size), Arrays.copyOf(histories, size), aliveSince);
-        }
+        return new KeyIndex(chunks);
     }
 }

@@ -93,6 +93,16 @@ public final class KeyHistory {
         return array[(int) array[0]];
     }
 
+    /** Returns the packed revision at which the key was last created or deleted. Writer thread only. */
+    long createdOrDeletedAt() {
+        long[] array = versions;
+        int at = (int) array[0];
+        while (at > 1 && array[at] > 0 && array[at - 1] > 0) {
+            at--;
+        }
+        return Math.abs(array[at]);
+    }
+
     /**
      * Drops the versions that a compaction at main revision {@code compacted} supersedes, and passes them to
      * {@code dropped}. Of the versions at or below that revision only the newest is kept. A tombstone is kept only if

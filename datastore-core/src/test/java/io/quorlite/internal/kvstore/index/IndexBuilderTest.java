@@ -34,7 +34,21 @@ class IndexBuilderTest {
             add(i, true);
         }
 
-        assertThat(builder.build().chunkCount()).isEqualTo(10);
+        assertThat(index.chunkCount()).isEqualTo(10);
+    }
+
+    @Test
+    void builtChunksHaveSpaceForNewKeys() {
+        for (int i = 0; i < 10 * IndexBuilder.CHUNK_KEYS; i++) {
+            add(2 * i, true);
+        }
+        KeyIndex built = builder.build();
+
+        for (int i = 0; i < 10 * IndexBuilder.CHUNK_KEYS; i += 8) {
+            built.append(key(2 * i + 1), Revision.pack(++main, 0), false, main, 1);
+        }
+
+        assertThat(built.chunkCount()).isEqualTo(10);
     }
 
     @ParameterizedTest
