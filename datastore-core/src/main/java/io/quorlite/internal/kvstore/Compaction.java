@@ -4,6 +4,7 @@ import io.quorlite.internal.kvstore.index.KeyIndex;
 import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.kvstore.table.HistoryRow;
 import io.quorlite.internal.kvstore.table.Writer;
+import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.mvcc.Bytes;
 import java.sql.PreparedStatement;
@@ -194,14 +195,15 @@ final class Compaction {
     }
 
     private void vacuum(int rowsMax) throws SQLException {
-        long excess =
-                writer.pages().free() - Math.max(FREE_PAGES_MIN, writer.pages().count() / FREE_PAGES_DIVISOR);
-        if (excess <= 0) {
+        long free = writer.pages().free();
+        long excess = free - Math.max(FREE_PAGES_MIN, writer.pages().count() / FREE_PAGES_DIVISOR);
+        // Releasing gigabytes takes minutes. A newer compaction goes first, and its sweep releases the rest.
+        if (excess <= 0 || writer.sweptRevision() < writer.compactRevision()) {
             phase = Phase.IDLE;
             return;
         }
         writer.begin();
-        writer.releasePages(Math.min(excess, Math.max(1, rowsMax / ROWS_PER_PAGE)));
+        writer.releasePages(DatabasePages.releasableAtOnce(Math.min(excess, rowsMax / ROWS_PER_PAGE), free));
         writer.commit();
     }
 }

@@ -2,6 +2,7 @@ package io.quorlite.internal.kvstore;
 
 import io.quorlite.internal.kvstore.table.HistoryRow;
 import io.quorlite.internal.kvstore.table.Writer;
+import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -88,7 +89,7 @@ final class PageDefragmenter {
             long free = writer.pages().free();
             if (free > 0) {
                 writer.begin();
-                writer.releasePages(Math.min(free, FREED_PAGES_MAX));
+                writer.releasePages(DatabasePages.releasableAtOnce(Math.min(free, FREED_PAGES_MAX), free));
                 writer.commit();
                 return false;
             }

@@ -16,6 +16,9 @@ public final class DatabasePages {
      */
     public static final int BYTES = 8192;
 
+    /** The number of free-list entries that SQLite searches in about a millisecond. */
+    private static final long SEARCHED_ENTRIES_MAX = 1 << 20;
+
     private final PreparedStatement count;
     private final PreparedStatement free;
     private final long bytes;
@@ -40,6 +43,14 @@ public final class DatabasePages {
     /** Returns the database's page size. */
     static long bytes(Connection connection) throws SQLException {
         return SqliteDatabase.queryLong(connection, "PRAGMA page_size");
+    }
+
+    /**
+     * Returns how many of {@code wanted} pages one short step may release by incremental vacuum, at least one. SQLite
+     * may search the whole list of {@code freePages} for each page that it releases.
+     */
+    public static long releasableAtOnce(long wanted, long freePages) {
+        return Math.max(1, Math.min(wanted, SEARCHED_ENTRIES_MAX / Math.max(1, freePages)));
     }
 
     public long count() throws SQLException {
