@@ -291,8 +291,8 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     HistoryHash hash(long revision);
 
     /**
-     * Verifies the checksums of a limited number of history rows, and throws if a row is corrupt. Any thread may call
-     * it.
+     * Verifies the checksums of a limited number of history rows, and throws if a row is corrupt. The last call of a
+     * pass that began at 0 also throws if a row is missing. Any thread may call it.
      *
      * @param from the main and sub revision of the first row, packed into one number
      * @param rowsMax the number of rows after which to stop
