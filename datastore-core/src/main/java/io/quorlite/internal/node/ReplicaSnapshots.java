@@ -11,6 +11,7 @@ import io.quorlite.internal.raft.snapshot.LiveSnapshot;
 import io.quorlite.internal.raft.snapshot.LiveSnapshots;
 import io.quorlite.internal.storage.bundle.CorruptBundleException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.replication.DatabaseCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,9 +52,15 @@ final class ReplicaSnapshots implements LiveSnapshots {
     /** Writes a snapshot to {@code target} and verifies it, by which this member detects its own corruption. */
     DatabaseCopy copyVerified(Path target) throws IOException {
         return copy(() -> {
-            CopiedDatabase copy = snapshots.copyTo(target);
-            state.verify(target);
-            return copy;
+            try {
+                CopiedDatabase copy = snapshots.copyTo(target);
+                state.verify(target);
+                return copy;
+            } catch (InsufficientSpaceException e) {
+                state.checkIntegrity(); // otherwise a corrupt member with little space would send live snapshots
+                // forever
+                throw e;
+            }
         });
     }
 

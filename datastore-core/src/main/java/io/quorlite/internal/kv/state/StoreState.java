@@ -415,6 +415,11 @@ public final class StoreState implements AutoCloseable {
         requireService();
         try {
             persist(); // checkpoint first, so that little is left to do under the write lock
+        } catch (StorageException | IOException e) {
+            fatal.accept(e);
+            throw e;
+        }
+        try {
             writing.lock();
             try {
                 requireOpen();
@@ -422,7 +427,7 @@ public final class StoreState implements AutoCloseable {
             } finally {
                 writing.unlock();
             }
-        } catch (StorageException | IOException e) {
+        } catch (StorageException e) {
             fatal.accept(e); // outside the lock, because the callback may close this state
             throw e;
         }

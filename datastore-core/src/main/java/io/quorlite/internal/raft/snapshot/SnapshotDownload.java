@@ -48,6 +48,9 @@ public final class SnapshotDownload {
     public record Received(
             Path file, long appliedIndex, boolean exact, byte[] members, long source, boolean senderVerified) {}
 
+    /** The open staging file, and the snapshot that is being written to it. */
+    private record Target(long snapshotId, FileChannel channel, BackgroundSync sync) {}
+
     /** A chunk that was requested and has not been written to the file yet. */
     private record Chunk(long offset, int length, long requestedNanos, CompletableFuture<byte[]> reply) {}
 
@@ -214,9 +217,11 @@ public final class SnapshotDownload {
         context.staged().publishLength(opened.length());
         inFlight.clear();
         try (FileChannel channel = context.staged().open()) {
-            if (!receive(channel, opened.snapshotId(), resumed, opened.length())
-                    || (live && !receive(channel, opened.snapshotId(), 0, resumed))) {
-                return false;
+            try (BackgroundSync sync = new BackgroundSync(() -> channel.force(false))) {
+                Target target = new Target(opened.snapshotId(), channel, sync);
+                if (!receive(target, resumed, opened.length()) || (live && !receive(target, 0, resumed))) {
+                    return false;
+                }
             }
             context.staged().finish(channel, opened.length());
         }
@@ -224,24 +229,26 @@ public final class SnapshotDownload {
     }
 
     /** Makes the file match the snapshot from {@code offset} to {@code end}. */
-    private boolean receive(FileChannel channel, long snapshotId, long offset, long end)
+    private boolean receive(Target target, long offset, long end)
             throws AbortedException, IOException, InterruptedException {
         for (long at = offset; at < end; at += SnapshotMessages.HASHED_BYTES_MAX) {
-            if (!requestMissing(channel, snapshotId, at, Math.min(end, at + SnapshotMessages.HASHED_BYTES_MAX))) {
+            if (!requestMissing(target, at, Math.min(end, at + SnapshotMessages.HASHED_BYTES_MAX))) {
                 return false;
             }
         }
         while (!inFlight.isEmpty()) {
-            if (!writeOldest(channel, snapshotId)) {
+            if (!writeOldest(target)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean requestMissing(FileChannel channel, long snapshotId, long offset, long end)
+    private boolean requestMissing(Target target, long offset, long end)
             throws AbortedException, IOException, InterruptedException {
-        BitSet presentBlocks = offset < channel.size() ? compare(channel, snapshotId, offset, end) : new BitSet();
+        BitSet presentBlocks = offset < target.channel().size()
+                ? compare(target.channel(), target.snapshotId(), offset, end)
+                : new BitSet();
         long at = offset;
         while (at < end) {
             int block = (int) ((at - offset) / BlockHashes.BLOCK_BYTES);
@@ -250,10 +257,10 @@ public final class SnapshotDownload {
             if (!presentBlocks.get(block)) {
                 until = Math.min(until, at + window.bytes());
                 int length = (int) (until - at);
-                inFlight.add(new Chunk(at, length, System.nanoTime(), requestChunk(snapshotId, at, length)));
+                inFlight.add(new Chunk(at, length, System.nanoTime(), requestChunk(target.snapshotId(), at, length)));
             }
             while (inFlight.size() >= window.chunks()) {
-                if (!writeOldest(channel, snapshotId)) {
+                if (!writeOldest(target)) {
                     return false;
                 }
             }
@@ -292,13 +299,12 @@ public final class SnapshotDownload {
     }
 
     /** Waits for the oldest chunk in flight, retrying it if necessary. Returns false if the sender has deleted the snapshot. */
-    private boolean writeOldest(FileChannel channel, long snapshotId)
-            throws AbortedException, IOException, InterruptedException {
+    private boolean writeOldest(Target target) throws AbortedException, IOException, InterruptedException {
         Chunk oldest = inFlight.remove();
         int length = oldest.length();
         for (CompletableFuture<byte[]> reply = oldest.reply();
                 ;
-                reply = requestChunk(snapshotId, oldest.offset(), length)) {
+                reply = requestChunk(target.snapshotId(), oldest.offset(), length)) {
             PeerResponse response = await(SnapshotMessages.READ, reply);
             if (response != null && response.outcome() == PeerResponse.Outcome.REFUSED) {
                 return false;
@@ -307,7 +313,8 @@ public final class SnapshotDownload {
                     ? null
                     : SnapshotMessages.checkedChunk(response.value());
             if (chunk != null && chunk.remaining() == length) {
-                SnapshotStagingFile.write(channel, chunk, oldest.offset());
+                SnapshotStagingFile.write(target.channel(), chunk, oldest.offset());
+                target.sync().written(length);
                 receivedBytes += length;
                 progressNanos = System.nanoTime();
                 window.arrived(length, Math.min(progressNanos - oldest.requestedNanos(), progressNanos - arrivedNanos));

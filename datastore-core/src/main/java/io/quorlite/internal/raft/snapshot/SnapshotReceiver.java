@@ -129,6 +129,8 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
                 // start before assigning the field, so that the next request retries if no thread can be created
                 begun.start();
                 download = begun;
+                suspect =
+                        0; // only one attempt, because a sender without space for a copy can still send a live snapshot
                 return;
             }
             Received received = ready;
@@ -218,9 +220,6 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
             download = null;
             ready = received;
             readyVerified = false;
-            if (received != null && received.senderVerified()) {
-                suspect = 0;
-            }
             if (received == null || (waiting != null && waiting.localDatabaseSuffices() && received.exact())) {
                 // Make the leader resend its InstallSnapshot request, which may be stale: the leader may have compacted
                 // its log past the downloaded snapshot meanwhile.

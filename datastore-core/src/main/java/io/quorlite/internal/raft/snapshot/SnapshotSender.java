@@ -41,11 +41,12 @@ public final class SnapshotSender {
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The backoff as a multiple of the failed attempt's duration. A corrupt member that cannot be repaired thus spends
-     * at most a tenth of its time on snapshots that fail verification.
+     * The backoff as a multiple of the failed attempt's duration. A corrupt member that cannot be repaired would otherwise
+     * spend most of its time on snapshots that fail verification.
      */
     private static final int FAILURE_FACTOR = 9;
 
+    private static final long FAILURE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
     private static final long WAL_POLL_MILLIS = 500;
 
     /** The {@link LiveSnapshot#walShare} at which a snapshot is dropped, because its copy is still not complete. */
@@ -151,7 +152,9 @@ public final class SnapshotSender {
             long endNanos = System.nanoTime();
             owner.execute(() -> {
                 lastFailure = "cannot create a snapshot of the database: " + e.getMessage();
-                retryNanos = endNanos + Math.max(FAILURE_NANOS, FAILURE_FACTOR * (endNanos - begunNanos));
+                retryNanos = endNanos
+                        + Math.max(
+                                FAILURE_NANOS, Math.min(FAILURE_NANOS_MAX, FAILURE_FACTOR * (endNanos - begunNanos)));
                 delete(snapshot);
             });
         }

@@ -170,6 +170,7 @@ public final class Checkpointer implements AutoCloseable {
      * the rest of the checkpoint change the file. Only the writer thread may call this, between batches.
      *
      * @return null if an older reader or a full disk prevented the checkpoint
+     * @throws IOException if the pin cannot be opened, which does not harm the database
      */
     public @Nullable PinnedFile pin() throws IOException {
         boolean oversized = database.walBytes() > WAL_BYTES_LIMIT; // the pin measures the WAL by its file size
@@ -180,7 +181,11 @@ public final class Checkpointer implements AutoCloseable {
         try {
             return database.pin(() -> lowDiskSpace, this::unpinned);
         } catch (SQLException e) {
-            throw StorageException.of("pinning the database file", e);
+            StorageException failure = StorageException.of("pinning the database file", e);
+            if (failure instanceof CorruptDatabaseException) {
+                throw failure;
+            }
+            throw new IOException("cannot pin the database file: " + e.getMessage(), e);
         }
     }
 

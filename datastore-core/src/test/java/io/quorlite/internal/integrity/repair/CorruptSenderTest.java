@@ -4,18 +4,32 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.FileFault;
+import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.MemberNode;
+import io.quorlite.internal.node.RaftLog;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
+import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +114,45 @@ class CorruptSenderTest {
         assertThat(joining.status().appliedIndex()).isZero();
         assertThat(joining.terminated()).isNotDone();
         put(sender, "still", "served");
+    }
+
+    @Test
+    void senderWithoutSpaceForCopyVerifiesInPlace() throws Exception {
+        cluster.stop("n1");
+        FileFault.FREE_BYTES_OF_LEAF.injectInto(cluster.directory("n1").resolve("db/quorlite.db"));
+        DatastoreConfig config =
+                cluster.config("n1").peerAdvertise(cluster.address("n1")).build();
+        MemberEnvironment real = MemberEnvironment.REAL;
+        MemberEnvironment full = Disks.unlimited(real.nanoClock(), real.random(), real.threads(), new NoCopies());
+
+        try (Datastore store = DatastoreAccess.open(config, RaftLog::create, full)) {
+            assertThatThrownBy(() -> DatastoreAccess.node(store).replica().copyTo(temp.resolve("copy")))
+                    .isInstanceOf(CorruptDatabaseException.class);
+        }
+    }
+
+    /** A factory of stores that have no disk space for a copy. */
+    private static final class NoCopies implements Store.Factory {
+        @Override
+        public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
+            Store real = SqliteStore.FACTORY.open(file, readConnections, fatal);
+            return (Store) Proxy.newProxyInstance(
+                    Store.class.getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("copyTo")) {
+                            throw new InsufficientSpaceException("no space");
+                        }
+                        try {
+                            return method.invoke(real, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    });
+        }
+
+        @Override
+        public void install(Path copy, Path file, Throttle throttle) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     private void addVotersAndCompactLogs() throws Exception {
