@@ -55,13 +55,14 @@ record LoadedStore(KeyIndex index, SortedMap<Bytes, Long> attachments, List<Leas
             throws SQLException {
         RecordSum sum = new RecordSum();
         IndexLoader loader = new IndexLoader(meta);
-        saved.replay(connection, meta.revision(), databaseBytes, (packed, key, createRevision, version, lease, checksum) -> {
-            sum.add(checksum);
-            if (sum.records() > recordsMax) {
-                sum.verify(meta);
-            }
-            loader.add(packed, key, createRevision, version, lease);
-        });
+        saved.replay(
+                connection, meta.revision(), databaseBytes, (packed, key, createRevision, version, lease, checksum) -> {
+                    sum.add(checksum);
+                    if (sum.records() > recordsMax) {
+                        sum.verify(meta);
+                    }
+                    loader.add(packed, key, createRevision, version, lease);
+                });
         List<Lease> leases = SqliteLeases.load(connection, sum);
         List<SystemRecord> records = SqliteRecords.load(connection, sum);
         sum.verify(meta);

@@ -319,7 +319,8 @@ class SavedIndexTest {
     }
 
     private void fill(String prefix, int keys) {
-        fixture.txn(LongStream.range(0, keys).mapToObj(i -> prefix + "/" + i + "=").toArray(String[]::new));
+        fixture.txn(
+                LongStream.range(0, keys).mapToObj(i -> prefix + "/" + i + "=").toArray(String[]::new));
     }
 
     private void compactAll() {
@@ -380,7 +381,8 @@ class SavedIndexTest {
         for (int i = 0; i < 100; i++) {
             Bytes key = Bytes.utf8("/registry/" + i);
             long oldest = Math.max(1, opened.store.position().compactRevision());
-            state.add(opened.store.keySpace().latest(key) + " " + opened.store.keySpace().get(key, oldest));
+            state.add(opened.store.keySpace().latest(key) + " "
+                    + opened.store.keySpace().get(key, oldest));
         }
         return state.toString();
     }

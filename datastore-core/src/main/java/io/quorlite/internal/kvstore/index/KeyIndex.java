@@ -142,13 +142,7 @@ public final class KeyIndex {
     }
 
     private void insert(
-            ChunkDirectory chunks,
-            int number,
-            int at,
-            Bytes key,
-            KeyHistory history,
-            boolean exists,
-            long packed) {
+            ChunkDirectory chunks, int number, int at, Bytes key, KeyHistory history, boolean exists, long packed) {
         KeyChunk chunk = chunks.get(number);
         if (!chunk.isFull()) {
             chunks.set(number, chunk.with(at, key, history, exists, packed));

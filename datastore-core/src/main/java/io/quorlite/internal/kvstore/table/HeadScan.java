@@ -18,9 +18,8 @@ import org.sqlite.core.DB;
  * through the driver's low-level SQLite interface, because JDBC would allocate an object per column. Single use.
  */
 public final class HeadScan {
-    private static final String QUERY =
-            "SELECT revision, key, create_revision, version, lease, checksum FROM history"
- + " WHERE revision BETWEEN %d AND %d ORDER BY revision";
+    private static final String QUERY = "SELECT revision, key, create_revision, version, lease, checksum FROM history"
+            + " WHERE revision BETWEEN %d AND %d ORDER BY revision";
 
     private final Checksum checksum = new Checksum();
     private final Visitor visitor;

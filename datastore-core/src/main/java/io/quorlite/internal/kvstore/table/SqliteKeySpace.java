@@ -32,7 +32,8 @@ public final class SqliteKeySpace implements KeySpace {
     private long writtenBytes;
 
     /** @param appended receives each new row */
-    public SqliteKeySpace(Writer writer, KeyIndex index, RowCache cache, UnsavedRows unsaved, HeadScan.Visitor appended) throws SQLException {
+    public SqliteKeySpace(Writer writer, KeyIndex index, RowCache cache, UnsavedRows unsaved, HeadScan.Visitor appended)
+            throws SQLException {
         this.writer = writer;
         this.index = index;
         this.cache = cache;
