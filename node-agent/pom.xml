@@ -81,10 +81,12 @@
               <target>
                 <property name="lib" value="${project.build.directory}/lib"/>
                 <property name="signature" value="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA"/>
+                <!-- To find one of its own providers, the JDK creates every provider that it meets in such a list: 500 classes. -->
+                <property name="providers" value="META-INF/services/java.security.Provider"/>
                 <mkdir dir="${lib}"/>
                 <delete><fileset dir="${lib}" includes="bc*-jdk18on-*.jar"/></delete>
                 <jar destfile="${lib}/bcprov-${bouncycastle.version}.jar" modificationtime="${project.build.outputTimestamp}">
-                  <zipfileset src="${org.bouncycastle:bcprov-jdk18on:jar}" excludes="${signature}"/>
+                  <zipfileset src="${org.bouncycastle:bcprov-jdk18on:jar}" excludes="${signature},${providers}"/>
                   <manifest><attribute name="Multi-Release" value="true"/></manifest>
                 </jar>
                 <jar destfile="${lib}/bcpkix-${bouncycastle.version}.jar" modificationtime="${project.build.outputTimestamp}">
