@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A busy node, one with a high allocation rate, keeps much free space, because the young generation grows with the
  * old one. A quiet node keeps little. Each change between the two costs a full collection, which pauses requests and
- * watches, so a node under intermittent load keeps the larger heap. {@link HeapSizer} samples the heap and runs the
- * collections. Does no I/O; not thread-safe.
+ * watches, so a node under intermittent load keeps the larger heap. Once the load has ended ({@link LoadDecline}), the node also empties its caches
+ * and keeps no free space. {@link HeapSizer} samples the heap and runs the collections. Does no I/O; not thread-safe.
  */
 final class HeapPolicy {
     private static final long BUSY_HEADROOM_BYTES = 64L << 20;
@@ -42,6 +42,12 @@ final class HeapPolicy {
     /** The minimum time between two full garbage collections that shrink the heap of a node with little load. */
     private static final long SHRINK_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** A collection of up to this many live bytes counts as short, even if a busy host has slowed down the last one. */
+    private static final long SHORT_COLLECTION_BYTES = 48L << 20;
+
+    /** The pause for each live byte that is assumed before the first requested collection: 10 ms for each MiB. */
+    private static final double ASSUMED_NANOS_PER_BYTE = 10;
+
     /**
      * The usage of the JVM's old generation at one moment.
      *
@@ -50,8 +56,13 @@ final class HeapPolicy {
      */
     record Sample(long nanos, long liveBytes, long usedBytes, long committedBytes, long allocatedBytes) {}
 
+    private final long bytesMin;
     private final long bytesMax;
+    private final long pauseNanosMax;
+    private final LoadDecline load = new LoadDecline();
     private Sample last;
+    private boolean dropCaches;
+    private double pauseNanosPerByte = ASSUMED_NANOS_PER_BYTE;
     private int samplesUntilQuiet;
     private boolean intermittent;
     private long backoffEndNanos;
@@ -74,11 +85,15 @@ final class HeapPolicy {
     /**
      * Creates a policy.
      *
+     * @param bytesMin the size below which the JVM does not shrink the old generation
      * @param bytesMax the maximum size of the old generation
+     * @param pauseNanosMax the longest expected pause of a collection whose only purpose is to return memory
      * @param first the first sample of the old generation's usage
      */
-    HeapPolicy(long bytesMax, Sample first) {
+    HeapPolicy(long bytesMin, long bytesMax, long pauseNanosMax, Sample first) {
+        this.bytesMin = bytesMin;
         this.bytesMax = bytesMax;
+        this.pauseNanosMax = pauseNanosMax;
         this.last = first;
         this.backoffEndNanos = first.nanos;
         this.nextShrinkNanos = first.nanos;
@@ -90,35 +105,58 @@ final class HeapPolicy {
         last = now;
         trackLoad();
         trackLiveSize();
-        if (isQuiet() && !shrankRecently()) {
-            long target = targetBytes(QUIET_HEADROOM_BYTES);
-            if (now.usedBytes > target || now.committedBytes > 2 * target || isJumpDueForCheck()) {
+        boolean mayShrink = isQuiet() && !shrankRecently();
+        dropCaches = mayShrink && load.hasEnded();
+        if (dropCaches) {
+            load.reset();
+        }
+        if (mayShrink && isPauseShort()) {
+            long target = Math.max(bytesMin, targetBytes(QUIET_HEADROOM_BYTES));
+            if (dropCaches || now.usedBytes > target || now.committedBytes > 2 * target || isJumpDueForCheck()) {
                 return true;
             }
         }
-        long target = targetBytes(BUSY_HEADROOM_BYTES);
+        long target = Math.max(bytesMin, targetBytes(BUSY_HEADROOM_BYTES));
         return now.nanos - backoffEndNanos >= 0
                 && (now.usedBytes > target || (isBusy() && 2 * now.committedBytes < target));
     }
 
+    /** Returns whether to empty the caches now, before any collection that {@link #shouldCollect} has just requested. */
+    boolean shouldDropCaches() {
+        return dropCaches;
+    }
+
     /** Returns the percentage of the old generation to keep free after any full collection, including the JVM's own. */
     int freePercent() {
+        if (dropCaches) {
+            return 0; // load has touched the free space, which would stay resident
+        }
         long target = isQuiet() ? targetBytes(0) : targetBytes(BUSY_HEADROOM_BYTES);
         return (int) (100 - 100 * last.liveBytes / target);
     }
 
-    /** Records that the collection requested by {@link #shouldCollect} paused the node for {@code pauseNanos}. */
-    void collected(long pauseNanos) {
+    /**
+     * Records that the collection requested by {@link #shouldCollect} paused the node for {@code pauseNanos}, and left
+     * {@code liveBytes}.
+     */
+    void collected(long pauseNanos, long liveBytes) {
+        pauseNanosPerByte = (double) pauseNanos / liveBytes;
         backoffEndNanos = last.nanos + BACKOFF_FACTOR * pauseNanos;
         if (isQuiet()) {
             nextShrinkNanos = last.nanos + Math.max(SHRINK_INTERVAL_NANOS, BACKOFF_FACTOR * pauseNanos);
         }
-        if (isJumpDueForCheck()) {
+        if (dropCaches || isJumpDueForCheck()) {
             jumpUnconfirmed = false;
         }
     }
 
+    /** Returns whether a full collection would end well before the other members start an election. */
+    private boolean isPauseShort() {
+        return last.liveBytes <= SHORT_COLLECTION_BYTES || last.liveBytes * pauseNanosPerByte <= pauseNanosMax;
+    }
+
     private void trackLoad() {
+        load.add(last.allocatedBytes);
         if (isBusy()) {
             intermittent = isQuiet() ? shrankRecently() : intermittent;
             samplesUntilQuiet = intermittent ? SAMPLES_UNTIL_QUIET_IF_INTERMITTENT : SAMPLES_UNTIL_QUIET;

@@ -2,10 +2,12 @@ package io.quorlite.agent.node;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.ProcessCaches;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,9 @@ final class HeapSizer {
      * would give too low an estimate at startup, when many live objects are still in the young generation.
      */
     private static final long LIVE_BYTES_MIN = 12L << 20;
+
+    /** The longest pause for returning memory, in election timeouts. Followers wait for at least twice as long. */
+    private static final int PAUSE_ELECTION_TIMEOUTS_MAX = 2;
 
     private static final AtomicBoolean STARTED = new AtomicBoolean();
 
@@ -53,35 +58,40 @@ final class HeapSizer {
     /**
      * Starts the heap-sizing thread unless this process already has one. Call it after the node has loaded its data.
      */
-    static void start() {
+    static void start(Duration electionTimeout) {
         if (STARTED.compareAndSet(false, true)) {
-            DaemonThreads.start("heap", HeapSizer::runIfSerialCollector);
+            DaemonThreads.start(
+                    "heap", () -> runIfSerialCollector(electionTimeout.multipliedBy(PAUSE_ELECTION_TIMEOUTS_MAX)));
         }
     }
 
-    private static void runIfSerialCollector() {
+    private static void runIfSerialCollector(Duration pauseMax) {
         Map<String, MemoryPoolMXBean> pools = new HashMap<>();
         ManagementFactory.getMemoryPoolMXBeans().forEach(pool -> pools.put(pool.getName(), pool));
         MemoryPoolMXBean old = pools.get("Tenured Gen");
         MemoryPoolMXBean eden = pools.get("Eden Space");
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (old != null && eden != null && collector.getName().equals("Copy")) {
-                new HeapSizer(old, eden, collector).run();
+                new HeapSizer(old, eden, collector).run(pauseMax);
             }
         }
     }
 
-    private void run() {
-        HeapPolicy policy = new HeapPolicy(old.getUsage().getMax(), sample());
+    private void run(Duration pauseMax) {
+        HeapPolicy policy =
+                new HeapPolicy(old.getUsage().getInit(), old.getUsage().getMax(), pauseMax.toNanos(), sample());
         try {
             while (true) {
                 TimeUnit.MILLISECONDS.sleep(SAMPLE_MILLIS);
                 boolean collect = policy.shouldCollect(sample());
                 setFreeRatio(policy.freePercent());
+                if (policy.shouldDropCaches()) {
+                    ProcessCaches.dropAll();
+                }
                 if (collect) {
                     long start = System.nanoTime();
                     System.gc();
-                    policy.collected(System.nanoTime() - start);
+                    policy.collected(System.nanoTime() - start, liveBytes());
                 }
             }
         } catch (InterruptedException e) {
@@ -91,15 +101,19 @@ final class HeapSizer {
 
     private HeapPolicy.Sample sample() {
         MemoryUsage now = old.getUsage();
-        long survived = old.getCollectionUsage().getUsed();
         long collectionsBefore = youngCollections;
         youngCollections = young.getCollectionCount();
         return new HeapPolicy.Sample(
                 System.nanoTime(),
-                Math.max(LIVE_BYTES_MIN, survived == 0 ? initiallyUsedBytes : survived),
+                liveBytes(),
                 now.getUsed(),
                 now.getCommitted(),
                 (youngCollections - collectionsBefore) * eden.getUsage().getCommitted());
+    }
+
+    private long liveBytes() {
+        long survived = old.getCollectionUsage().getUsed();
+        return Math.max(LIVE_BYTES_MIN, survived == 0 ? initiallyUsedBytes : survived);
     }
 
     private void setFreeRatio(int percent) {

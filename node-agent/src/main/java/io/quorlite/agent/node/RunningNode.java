@@ -4,6 +4,7 @@ import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.routes.RunningConfiguration;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.MemoryProfile;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
@@ -81,8 +82,9 @@ public final class RunningNode {
                                 + " process writes",
                         folder.root(),
                         owner));
+        LOG.info("memory profile={}", MemoryProfile.current());
         Node node = Node.start(settings, configuration, reloader, frontEnd);
-        HeapSizer.start();
+        HeapSizer.start(settings.electionTimeout());
         SighupHandler.on(() -> reload(node.configuration()));
         return new RunningNode(settings, node, out, frontEnd).run();
     }

@@ -15,7 +15,12 @@ class HeapPolicyTest {
     private static final long YOUNG_QUIET = 1;
     private static final HeapPolicy.Sample FIRST = new HeapPolicy.Sample(0, 15 * MIB, 15 * MIB, 20 * MIB, 0);
 
-    private HeapPolicy policy = new HeapPolicy(976 * MIB, FIRST);
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private HeapPolicy policy = new HeapPolicy(0, 976 * MIB, PAUSE_NANOS_MAX, FIRST);
+    private long committedMin;
+    private long cached;
+    private int drops;
     private long live = 15 * MIB;
     private long left = live;
     private long used = live;
@@ -31,14 +36,90 @@ class HeapPolicyTest {
             committed = Math.max(committed, used);
             most = Math.max(most, committed / MIB);
             long nanos = TimeUnit.SECONDS.toNanos(++seconds);
-            if (policy.shouldCollect(new HeapPolicy.Sample(nanos, left, used, committed, allocatedEach * MIB))) {
+            boolean collect =
+                    policy.shouldCollect(new HeapPolicy.Sample(nanos, left, used, committed, allocatedEach * MIB));
+            if (policy.shouldDropCaches()) {
+                drops++;
+                live -= cached;
+                cached = 0;
+            }
+            if (collect) {
                 collections++;
                 left = live;
                 used = live;
-                committed = live * 100 / (100 - policy.freePercent());
-                policy.collected(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+                committed = Math.max(committedMin, live * 100 / (100 - policy.freePercent()));
+                policy.collected(TimeUnit.MILLISECONDS.toNanos(pauseMillis), live);
             }
         }
+    }
+
+    private void fillCaches(long mib) {
+        cached = mib * MIB;
+        live += cached;
+        used += cached;
+    }
+
+    @Test
+    void returnsCachesOnceWithinTwoMinutesAfterLoadAlthoughLightLoadContinues() {
+        for (long allocatedEach : new long[] {5, 20, YOUNG_BUSY}) { // a small device never counts as busy
+            drops = 0;
+            fillCaches(32);
+            pass(45, allocatedEach, 0);
+            assertThat(drops).as("during load").isZero();
+
+            pass(100, YOUNG_QUIET, 0);
+            assertThat(committed / MIB).as("after %d MiB/s", allocatedEach).isEqualTo(15);
+
+            collections = 0;
+            pass(86_400, YOUNG_QUIET, 0);
+            assertThat(drops).isOne();
+            assertThat(collections).isZero();
+        }
+    }
+
+    @Test
+    void keepsCachesUnderSteadyLoadAndOnIdleNode() {
+        pass(3_600, YOUNG_QUIET, 0);
+        pass(3_600, 0, 0);
+        pass(3_600, 10, 0);
+
+        assertThat(drops).isZero();
+    }
+
+    @Test
+    void returnsNoHeapIfPauseCouldCauseElection() {
+        live = 400 * MIB;
+        left = live;
+        used = live;
+        committed = 900 * MIB;
+
+        pass(45, YOUNG_BUSY, 0);
+        pass(3_600, 0, 0);
+
+        assertThat(collections).isZero();
+        assertThat(drops).as("native memory is returned without a pause").isOne();
+    }
+
+    @Test
+    void returnsLargeHeapIfMeasuredPauseIsShort() {
+        live = 400 * MIB;
+        pauseMillis = 600;
+        pass(45, YOUNG_BUSY, 10);
+
+        pass(120, 0, 0);
+
+        assertThat(committed / MIB).isEqualTo(400);
+    }
+
+    @Test
+    void doesNotTryToShrinkBelowInitialHeap() {
+        committedMin = 464 * MIB;
+        committed = committedMin;
+        policy = new HeapPolicy(committedMin, 976 * MIB, PAUSE_NANOS_MAX, FIRST);
+
+        pass(3_600, YOUNG_QUIET, 0.025);
+
+        assertThat(collections).isZero();
     }
 
     @Test
@@ -150,7 +231,7 @@ class HeapPolicyTest {
 
     @Test
     void doesNotCollectToGrowHeapAtItsMaximum() {
-        policy = new HeapPolicy(30 * MIB, FIRST);
+        policy = new HeapPolicy(0, 30 * MIB, PAUSE_NANOS_MAX, FIRST);
 
         pass(600, YOUNG_BUSY, 0);
 

@@ -1,6 +1,7 @@
 package io.quorlite.internal.kvstore.index;
 
 import io.quorlite.internal.mvcc.Revision;
+import io.quorlite.internal.support.ProcessCaches;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import java.lang.invoke.MethodHandles;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cache of the most recently written or read rows, in a ring buffer on the heap. A cache hit needs no query and no
- * thread that may block on disk I/O. The size is limited in bytes. The ring consists of large arrays (slabs) that live
- * as long as the store, so cached rows create no work for the garbage collector. Thread-safe.
+ * thread that may block on disk I/O. The size is limited in bytes. The ring consists of large arrays (slabs) that are
+ * reused, so cached rows create no work for the garbage collector. Thread-safe.
  *
  * <p>The ring starts small and grows only while there are cache misses. A small cluster reads only a few MiB, and a
  * larger ring would hold rows that are never read again.
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Records do not cross slabs. One thread appends at a time. Readers take no lock: they copy a record and then
  * check whether its slab was evicted in the meantime. The appender publishes an eviction before it reuses the slab.
  */
-public final class RowCache {
+public final class RowCache implements ProcessCaches.Cache {
     static final int SLAB_BYTES = 1 << 20;
 
     /** The largest value that is cached, in bytes. A larger value would evict too many other rows. */
@@ -70,6 +71,17 @@ public final class RowCache {
      */
     public RowCache(long bytesMax) {
         slabs = new byte[bytesMax == 0 ? 0 : Math.max(2, (int) (bytesMax / SLAB_BYTES))][];
+        ProcessCaches.register(this);
+    }
+
+    /** Evicts all rows and frees the slabs. The ring grows again as it did at first. */
+    @Override
+    public synchronized void dropContent() {
+        end = (end + SLAB_BYTES - 1) / SLAB_BYTES * SLAB_BYTES;
+        validFrom = end;
+        VarHandle.fullFence(); // a reader that sees a later slab also sees the eviction
+        Arrays.fill(slabs, null);
+        used = 0;
     }
 
     /** Returns the approximate maximum size of the cached rows, in bytes. */

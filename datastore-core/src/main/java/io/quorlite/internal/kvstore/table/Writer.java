@@ -2,7 +2,9 @@ package io.quorlite.internal.kvstore.table;
 
 import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
+import io.quorlite.internal.storage.sqlite.PageCaches;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.ProcessCaches;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -21,7 +23,7 @@ import org.sqlite.SQLiteConnection;
  * <p>A failed batch stays open, so all later writes are rejected, because it is unknown what reached the disk. Earlier
  * batches in the same transaction are lost with it; the Raft log still has them all.
  */
-public final class Writer {
+public final class Writer implements ProcessCaches.Cache {
     /**
      * The estimated size, in bytes, at which the open SQLite transaction is committed instead of collecting more log
      * entries. A larger transaction would need more memory and take longer to commit.
@@ -93,6 +95,12 @@ public final class Writer {
         records = meta.records();
         recordSum = meta.recordSum();
         size = measure();
+        ProcessCaches.register(this);
+    }
+
+    @Override
+    public void dropContent() {
+        PageCaches.shrink(connection);
     }
 
     public SQLiteConnection connection() {

@@ -49,6 +49,10 @@ public final class ReadConnection<R> implements AutoCloseable {
         }
     }
 
+    void shrinkCache() {
+        PageCaches.shrink(connection);
+    }
+
     private static void execute(PreparedStatement statement, String attempted) {
         try {
             statement.execute();

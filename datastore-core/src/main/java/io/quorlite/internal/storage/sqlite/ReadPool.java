@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.sqlite;
 
+import io.quorlite.internal.support.ProcessCaches;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <R> the type that reads the tables on one connection
  */
-public final class ReadPool<R> implements AutoCloseable {
+public final class ReadPool<R> implements AutoCloseable, ProcessCaches.Cache {
     private static final Logger log = LoggerFactory.getLogger(ReadPool.class);
     private static final long CLOSE_WAIT_SECONDS = 10;
 
@@ -30,6 +31,21 @@ public final class ReadPool<R> implements AutoCloseable {
     ReadPool(List<ReadConnection<R>> connections) {
         size = connections.size();
         free = new LinkedBlockingDeque<>(connections);
+        ProcessCaches.register(this);
+    }
+
+    /** Frees the page caches of the connections that are not borrowed. */
+    @Override
+    public void dropContent() {
+        for (ReadConnection<R> connection : List.copyOf(free)) {
+            if (free.remove(connection)) {
+                try {
+                    connection.shrinkCache();
+                } finally {
+                    free.addLast(connection);
+                }
+            }
+        }
     }
 
     /** Runs {@code read} on a borrowed connection. */

@@ -3,6 +3,7 @@ package io.quorlite.internal.kvstore.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.mvcc.Revision;
+import io.quorlite.internal.support.ProcessCaches;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import java.util.Arrays;
@@ -39,6 +40,18 @@ class RowCacheTest {
 
         for (long main = 5; main <= 7; main++) {
             assertThat(find(history, main, true)).isEqualTo(row(main, 10));
+        }
+    }
+
+    @Test
+    void forgetsDroppedRowsAndCachesNewOnes() {
+        for (int main = 0; main < 1_000; main++) {
+            hot.put(history, Revision.pack(main, 0), row(main, 60_000));
+            assertThat(find(history, main, true)).isEqualTo(row(main, 60_000));
+            if (main % 97 == 0) { // a prime, so that the drops fall on every slab and offset
+                ProcessCaches.dropAll();
+                assertThat(find(history, main, true)).isNull();
+            }
         }
     }
 
@@ -128,6 +141,9 @@ class RowCacheTest {
         for (long main = 1; main <= 30_000; main++) {
             hot.put(history, Revision.pack(main, 0), row(main, 1 + random.nextInt(8_000)));
             written.set(main);
+            if (main % 1_009 == 0) {
+                hot.dropContent();
+            }
         }
         done.set(true);
         reader.join();

@@ -25,6 +25,24 @@ class SqliteDatabaseTest {
     private final List<Throwable> fatal = Collections.synchronizedList(new ArrayList<>());
 
     @Test
+    void droppingCachesKeepsOpenTransactionAndToleratesClosedDatabase() throws Exception {
+        SqliteDatabase<Reader> database = SqliteDatabase.open(directory.resolve("number.db"), new Number(), 2);
+        try (database) {
+            database.writer().setAutoCommit(false);
+            write(database, 5);
+
+            PageCaches.shrink(database.writer());
+            database.readers().dropContent();
+
+            assertThat(read(database)).isZero();
+            database.writer().commit();
+            assertThat(read(database)).isEqualTo(5);
+        }
+        PageCaches.shrink(database.writer());
+        database.readers().dropContent();
+    }
+
+    @Test
     void readsCheckpointsCopiesAndReplacesDatabase() throws Exception {
         Path file = directory.resolve("number.db");
         Path copy = directory.resolve("copy");

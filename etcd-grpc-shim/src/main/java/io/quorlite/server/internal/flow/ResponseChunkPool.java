@@ -1,5 +1,6 @@
 package io.quorlite.server.internal.flow;
 
+import io.quorlite.internal.support.ProcessCaches;
 import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.List;
  * and of the garbage collector copying them, for each response. The pool is bounded and uses soft references, so unused
  * memory can be reclaimed. Arrays in use count against the limit of {@link ResponseMemoryLimiter}. Thread-safe.
  */
-public final class ResponseChunkPool implements EncodedReply.Lender {
+public final class ResponseChunkPool implements EncodedReply.Lender, ProcessCaches.Cache {
     public static final int CHUNK_BYTES = 256 << 10;
 
     /**
@@ -23,6 +24,14 @@ public final class ResponseChunkPool implements EncodedReply.Lender {
 
     public ResponseChunkPool(ResponseMemoryLimiter responseMemory) {
         this.responseMemory = responseMemory;
+        ProcessCaches.register(this);
+    }
+
+    @Override
+    public void dropContent() {
+        synchronized (free) {
+            free.clear();
+        }
     }
 
     /**
