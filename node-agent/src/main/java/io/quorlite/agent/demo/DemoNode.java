@@ -31,7 +31,8 @@ public final class DemoNode {
      */
     private static final List<String> IGNORE_SIGNALS = List.of("sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
 
-    private static final Set<String> LAUNCHER_VARIABLES = Set.of("NODE_AGENT_CACHE", "NODE_AGENT_JAVA_OPTIONS");
+    private static final Set<String> LAUNCHER_VARIABLES =
+            Set.of("NODE_AGENT_CACHE", "NODE_AGENT_PROFILE", "NODE_AGENT_JAVA_OPTIONS");
 
     private final String name;
     private final int clientPort;

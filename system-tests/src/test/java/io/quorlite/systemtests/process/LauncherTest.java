@@ -85,19 +85,88 @@ class LauncherTest {
     }
 
     @Test
+    @Full
+    void javaOptionsOverrideHeapSettingsAndCollector() throws Exception {
+        assertThat(flagsWith(
+                        "-Xms300m -Xmx400m -Xmn100m -XX:SurvivorRatio=6 -XX:+UseTLAB -XX:+DisableExplicitGC", "run"))
+                .contains(" -XX:MinHeapSize=314572800 ", " -XX:MaxHeapSize=419430400 ", " -XX:SurvivorRatio=6 ")
+                .contains(" -XX:NewSize=104857600 ", " -XX:MaxNewSize=104857600 ", " -XX:+UseSerialGC ");
+        assertThat(flagsWith("-XX:MaxNewSize=6m", "run")).doesNotContain(" -XX:NewSize=12582912 ");
+        assertThat(flagsWith("-XX:+UseG1GC -Xshare:off", "run")).contains(" -XX:+UseG1GC ");
+        assertThat(flagsWith("-Xms300m", "status")).contains(" -XX:MinHeapSize=314572800 ");
+    }
+
+    private String flagsWith(String options, String command) throws Exception {
+        Map<String, String> variables = Map.of("NODE_AGENT_JAVA_OPTIONS", options + " -XX:+PrintCommandLineFlags");
+        CommandResult ended = RunningCommand.start(Launcher.path(), folder, variables, command, "--help")
+                .await(60);
+        assertThat(ended.exitCode()).as(ended.all()).isZero();
+        return ended.all();
+    }
+
+    @Test
+    void putsJavaOptionsAfterAllOfItsOwn() throws Exception {
+        Path program = releaseWithFakeJava();
+        for (String command : List.of("run", "etcd", "status", "restore")) {
+            CommandResult ended = RunningCommand.start(
+                            program, folder, Map.of("NODE_AGENT_JAVA_OPTIONS", "-Da=1 -Db=2"), command)
+                    .await(60);
+
+            assertThat(ended.out()).contains(" -Da=1 -Db=2 -cp ");
+        }
+    }
+
+    @Test
+    void selectsProfileFromSettingOrMemory() throws Exception {
+        Path program = releaseWithFakeJava();
+        String small = " -Dnode.agent.profile=small ";
+        String standard = " -Dnode.agent.profile=standard ";
+
+        assertThat(withProfile(program, "small").out()).contains(small, " -Xms16m ", " -Xmx256m ");
+        assertThat(withProfile(program, "standard").out()).contains(standard, " -Xms32m ", " -Xmx256m ");
+        CommandResult unknown = withProfile(program, "tiny");
+        assertThat(unknown.exitCode()).isEqualTo(2);
+        assertThat(unknown.err()).contains("'tiny'", "auto, small or standard");
+
+        assertThat(withMemory(program, 2L << 20, "max")).contains(small);
+        assertThat(withMemory(program, 4L << 20, "max")).contains(standard);
+        assertThat(withMemory(program, 4L << 20, 512L << 20)).contains(small);
+        assertThat(withMemory(program, 4L << 20, 513L << 20)).contains(standard);
+    }
+
+    private CommandResult withProfile(Path program, String profile) throws Exception {
+        return RunningCommand.start(program, folder, Map.of("NODE_AGENT_PROFILE", profile), "etcd")
+                .await(60);
+    }
+
+    /** Returns the JVM's arguments on a host with this much memory, in a cgroup with this limit. */
+    private String withMemory(Path program, long hostKib, Object limit) throws Exception {
+        Path memory = Files.writeString(folder.resolve("meminfo"), "MemTotal:        " + hostKib + " kB\n");
+        Path wrapper = Files.writeString(
+                folder.resolve("wrapper"),
+                "#!/bin/sh\nmount --bind " + memory + " /proc/meminfo && exec " + program + " \"$@\"\n");
+        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+        return withLimit(wrapper, "", "memory.max", limit).out();
+    }
+
+    @Test
     void ignoresAotCacheAfterJarIsReplaced() throws Exception {
         Path program = releaseWithFakeJava();
         Path lib = Files.createDirectory(folder.resolve("program/lib"));
         FileTime built = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
-        for (String name : List.of("a.jar", "node.aot", "command.aot", "z.jar")) {
+        for (String name : List.of("a.jar", "node.aot", "small.jsa", "command.aot", "z.jar")) {
             Files.setLastModifiedTime(Files.writeString(lib.resolve(name), name), built);
         }
         assertThat(startedWith(program, "run")).contains("-XX:AOTCache=" + lib.resolve("node.aot"));
         assertThat(startedWith(program, "version")).contains("-XX:AOTCache=" + lib.resolve("command.aot"));
+        assertThat(withProfile(program, "small").out())
+                .contains("-XX:SharedArchiveFile=" + lib.resolve("small.jsa"))
+                .doesNotContain("AOTCache");
 
         Files.setLastModifiedTime(lib.resolve("z.jar"), FileTime.from(Instant.parse("2026-01-01T00:00:01Z")));
         assertThat(startedWith(program, "run")).contains("z.jar").doesNotContain("AOTCache");
         assertThat(startedWith(program, "version")).contains("z.jar").doesNotContain("AOTCache");
+        assertThat(withProfile(program, "small").out()).contains("z.jar").doesNotContain("small.jsa");
     }
 
     @Test
@@ -196,8 +265,8 @@ class LauncherTest {
     }
 
     private String startedWith(Path program, String command) throws Exception {
-        CommandResult ended =
-                RunningCommand.start(program, folder, Map.of(), command).await(60);
+        CommandResult ended = RunningCommand.start(program, folder, Map.of("NODE_AGENT_PROFILE", "standard"), command)
+                .await(60);
         assertThat(ended.exitCode()).as(ended.all()).isZero();
         return ended.out();
     }

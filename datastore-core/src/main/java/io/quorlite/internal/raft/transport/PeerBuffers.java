@@ -75,15 +75,32 @@ final class PeerBuffers implements AutoCloseable {
     }
 
     private static PooledByteBufAllocator newAllocator() {
-        return new PooledByteBufAllocator(
-                true,
+        return new Allocator();
+    }
+
+    /**
+     * An allocator whose heap buffers, which TLS needs, come from chunks of Netty's configured size. Unlike direct
+     * memory, a heap chunk is resident as a whole, so a process with little memory configures small chunks.
+     */
+    private static final class Allocator extends PooledByteBufAllocator {
+        private final PooledByteBufAllocator heap = new PooledByteBufAllocator(
+                false,
                 ARENAS,
-                ARENAS,
-                PAGE_BYTES,
-                CHUNK_ORDER,
-                PooledByteBufAllocator.defaultSmallCacheSize(),
-                PooledByteBufAllocator.defaultNormalCacheSize(),
+                0,
+                defaultPageSize(),
+                defaultMaxOrder(),
+                defaultSmallCacheSize(),
+                defaultNormalCacheSize(),
                 false);
+
+        Allocator() {
+            super(true, 0, ARENAS, PAGE_BYTES, CHUNK_ORDER, defaultSmallCacheSize(), defaultNormalCacheSize(), false);
+        }
+
+        @Override
+        protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+            return heap.heapBuffer(initialCapacity, maxCapacity);
+        }
     }
 
     ByteBufAllocator allocator() {

@@ -3,6 +3,7 @@ package io.quorlite.agent.admin.status;
 import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.backup.continuous.ContinuousStatus;
+import io.quorlite.agent.config.MemoryProfile;
 import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.tracing.Traces;
 import io.quorlite.datastore.DatabaseStatus;
@@ -32,6 +33,8 @@ public final class NodeMetrics {
         MetricsText text = new MetricsText();
         text.gauge("quorlite_build_info", "Always 1; the version label is the running Quorlite version.")
                 .add(1, "version", node.version());
+        text.gauge("quorlite_profile_info", "Always 1; the profile label is the node's memory profile.")
+                .add(1, "profile", MemoryProfile.current());
         raftRole(text, node);
         certificates(text, node);
         ExternalCertificateReport.metrics(text, node.records(), Instant.now());

@@ -120,6 +120,7 @@ class NodeMetricsTest {
                 .contains(
                         "etcd_server_is_leader 1",
                         "quorlite_build_info{version=\"1.2.3\"} 1",
+                        "quorlite_profile_info{profile=\"none\"} 1",
                         "quorlite_role{role=\"leader\"} 1",
                         "quorlite_role{role=\"follower\"} 0",
                         "quorlite_votes 1",
