@@ -59,6 +59,13 @@ class ContainerImageTest {
         assertThat(restricted.out())
                 .contains("Uid:\t" + Container.USER, "/tmp/file: Read-only file system", " /file: Read-only");
 
+        // With AOTMode=on, a JVM fails if it cannot use its cache.
+        for (String command : List.of("run --help", "version")) {
+            String strict = "NODE_AGENT_PROFILE=standard JDK_JAVA_OPTIONS=-XX:AOTMode=on node-agent " + command;
+            CommandResult cached = run(isolation, image, volume, "sh", "-c", strict);
+            assertThat(cached.exitCode()).as(cached.out()).isZero();
+        }
+
         int[] ports = freePorts();
         String clientUrl = "http://127.0.0.1:" + ports[0];
         List<String> settings = List.of(
@@ -91,6 +98,8 @@ class ContainerImageTest {
             assertThat(Files.readString(Path.of("/proc/" + jvm.pid() + "/cmdline")))
                     .startsWith("/opt/quorlite/runtime/bin/java\0")
                     .contains("\0-Xmx192m\0"); // half of 512 MiB less 128 MiB
+            assertThat(node.output()).contains("profile=small");
+            assertThat(Path.of("/proc/" + jvm.pid() + "/maps")).content().contains("/opt/quorlite/lib/small.jsa");
 
             assertThat(volume.resolve("run/pid")).exists();
             jvm.destroy();
@@ -198,12 +207,12 @@ class ContainerImageTest {
 
     /**
      * Asserts that the image's own copy of the release gives the same image in another directory, with other
-     * modification times, another umask and another AOT cache.
+     * modification times and another umask. Without the startup caches, the other layers stay the same.
      */
     private void assertReproducible(Path archive, UnpackedImage image) throws Exception {
         Path rebuilt = folder.resolve(String.valueOf(archive.getFileName()));
         shell(
-                "umask 077; mv \"$1\" \"$2\"; chmod -R go= \"$2\"; date >\"$2/lib/node.aot\"; touch \"$2\"/lib/*;"
+                "umask 077; mv \"$1\" \"$2\"; chmod -R go= \"$2\"; touch \"$2\"/lib/*;"
                         + " IMAGE_COMPRESSION=$3 exec \"$4\" \"$2\"",
                 image.root().resolve("opt/quorlite").toString(),
                 rebuilt.toString().replaceAll("-linux-[^/]*$", ""),
@@ -212,6 +221,21 @@ class ContainerImageTest {
         assertThat(Files.mismatch(archive, rebuilt))
                 .as("the first differing byte")
                 .isEqualTo(-1);
+
+        shell(
+                "date >\"$1/lib/node.aot\"; IMAGE_CACHES=no IMAGE_COMPRESSION=$2 exec \"$3\" \"$1\"",
+                rebuilt.toString().replaceAll("-linux-[^/]*$", ""),
+                image.compressed() ? "gzip" : "none",
+                BUILDER.toString());
+        List<String> layers = layers(archive);
+        assertThat(layers(rebuilt)).isEqualTo(layers.subList(0, layers.size() - 1));
+    }
+
+    /** Returns the paths of the image's layers in the archive, which contain their digests. */
+    private List<String> layers(Path archive) throws IOException, InterruptedException {
+        String manifest =
+                shell("tar -xOf \"$1\" manifest.json", archive.toString()).out();
+        return List.of(manifest.replaceAll("(?s).*\"Layers\":\\[(.*?)].*", "$1").split(","));
     }
 
     /** Runs a shell script that must succeed. */
