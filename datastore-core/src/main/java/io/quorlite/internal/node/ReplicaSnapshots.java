@@ -16,6 +16,7 @@ import io.quorlite.replication.DatabaseCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ final class ReplicaSnapshots implements LiveSnapshots {
     private final DatabaseReplacement replacement;
     private final AtomicReference<StoreSnapshots.@Nullable Unpacked> verified = new AtomicReference<>();
 
-    private interface Creation<T extends @Nullable Object> {
+    private interface Creation<T> {
         T create() throws IOException;
     }
 
@@ -77,11 +78,12 @@ final class ReplicaSnapshots implements LiveSnapshots {
 
     @Override
     public @Nullable LiveSnapshot pin(Path scratch) throws IOException {
-        PinnedSnapshot pinned = this.<@Nullable PinnedSnapshot>create(() -> snapshots.pin(scratch));
-        return pinned == null ? null : new Live(pinned);
+        return create(() -> Optional.ofNullable(snapshots.pin(scratch)))
+                .map(Live::new)
+                .orElse(null);
     }
 
-    private <T extends @Nullable Object> T create(Creation<T> creation) throws IOException {
+    private <T> T create(Creation<T> creation) throws IOException {
         requireNoDivergence();
         try {
             return creation.create();
