@@ -61,7 +61,10 @@ class SnapshotDownloadTest {
     /** Chunks from {@link #HOLD_AT} onward are requested only after this future completes. */
     private volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
 
+    @SuppressWarnings("NullAway.Init") // each test calls connect()
     private SnapshotDownload.Context context;
+
+    @SuppressWarnings("NullAway.Init") // set by start()
     private SnapshotDownload download;
 
     @AfterEach
