@@ -15,6 +15,8 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +104,19 @@ class LauncherTest {
                 .await(60);
         assertThat(ended.exitCode()).as(ended.all()).isZero();
         return ended.all();
+    }
+
+    /** The release's runtime lacks some of the JDK's providers, and creates every listed provider while it looks for them. */
+    @Test
+    void classPathListsNoSecurityProvider() throws Exception {
+        try (Stream<Path> jars = Files.list(Launcher.path().resolveSibling("../target/lib"))) {
+            assertThat(jars.toList()).isNotEmpty().allSatisfy(jar -> {
+                try (ZipFile zip = new ZipFile(jar.toFile())) {
+                    assertThat(zip.getEntry("META-INF/services/java.security.Provider"))
+                            .isNull();
+                }
+            });
+        }
     }
 
     @Test
