@@ -41,6 +41,9 @@ final class JoiningNode {
     /** How long after the node last received data a join without {@code --timeout} continues. */
     private static final Duration STALLED = Duration.ofMinutes(2);
 
+    /** The slowest rate, in bytes per second, at which a node is expected to verify and load a snapshot. */
+    private static final long VERIFICATION_RATE_MIN = 2 << 20;
+
     private final AgentCommand command;
     private final DataFolder folder;
     private final ProgressLines progress;
@@ -146,11 +149,20 @@ final class JoiningNode {
 
     /** Keeps the default timeout from ending a join that is still receiving the cluster's data over a slow link. */
     private void extendDeadline(NodeStatus status) throws IOException {
-        long now = status.lastIndex() + SnapshotProgress.in(folder.staging()).bytes();
+        SnapshotProgress snapshot = SnapshotProgress.in(folder.staging());
+        long now = status.lastIndex() + snapshot.bytes();
         if (now != received && !status.ready() && !command.global.hasTimeout()) {
-            deadlineNanos = Math.max(deadlineNanos, System.nanoTime() + STALLED.toNanos());
+            deadlineNanos = Math.max(
+                    deadlineNanos, System.nanoTime() + stallLimit(snapshot).toNanos());
         }
         received = now;
+    }
+
+    /** Returns how long the node may receive nothing. After a download, it receives nothing until it has verified the data. */
+    static Duration stallLimit(SnapshotProgress snapshot) {
+        return snapshot.bytes() < snapshot.totalBytes()
+                ? STALLED
+                : STALLED.plusSeconds(snapshot.bytes() / VERIFICATION_RATE_MIN);
     }
 
     private boolean serves() throws IOException {
