@@ -83,7 +83,7 @@ public final class SqliteStore implements Store {
 
         @Override
         public VerifiedCopy prepare(Path copy) throws IOException {
-            return VerifiedFile.of(copy, Throttle.none());
+            return VerifiedDatabaseFile.of(copy, Throttle.none());
         }
 
         @Override
@@ -629,7 +629,7 @@ public final class SqliteStore implements Store {
      * new one. Both paths must be on the same file system, and the store on {@code file} must be closed or abandoned.
      */
     public static CopiedDatabase install(Path copy, Path file, Throttle throttle) throws IOException {
-        VerifiedFile verified = VerifiedFile.of(copy, throttle);
+        VerifiedDatabaseFile verified = VerifiedDatabaseFile.of(copy, throttle);
         verified.install(file);
         return verified.metadata();
     }

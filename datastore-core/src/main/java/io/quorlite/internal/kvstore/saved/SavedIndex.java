@@ -99,7 +99,7 @@ public final class SavedIndex {
         HeadFile file = new HeadFile(path(HEADS));
         heads = file;
         deletions = new DeletionFile(path(DELETIONS));
-        Replay replay = new Replay(
+        HeadReplay replay = new HeadReplay(
                 connection, deletions.recover(revision, packed -> HeadScan.exists(connection, packed)), rows);
         long offset = 0;
         for (long next; (next = file.visit(offset, Revision.lastOf(revision), replay)) != offset; ) {

@@ -13,9 +13,9 @@ import java.nio.file.Path;
  * A verified copy of a key-value database. The verification writes the saved index beside the copy, so that opening the
  * installed database does not read its rows again.
  */
-record VerifiedFile(Path copy, CopiedDatabase metadata, SavedIndex savedKeys) implements Store.VerifiedCopy {
+record VerifiedDatabaseFile(Path copy, CopiedDatabase metadata, SavedIndex savedKeys) implements Store.VerifiedCopy {
     /** Verifies {@code copy}; see {@link CopyVerifier#verify(Path, Throttle)}. */
-    static VerifiedFile of(Path copy, Throttle throttle) throws IOException {
+    static VerifiedDatabaseFile of(Path copy, Throttle throttle) throws IOException {
         SavedIndex savedKeys = new SavedIndex(copy);
         savedKeys.discard();
         long bytes = Files.size(copy);
@@ -26,7 +26,7 @@ record VerifiedFile(Path copy, CopiedDatabase metadata, SavedIndex savedKeys) im
                     (packed, key, createRevision, version, lease, checksum) ->
                             savedKeys.scanned(bytes, packed, key, createRevision, version, lease, checksum));
             savedKeys.close();
-            return new VerifiedFile(copy, metadata, savedKeys);
+            return new VerifiedDatabaseFile(copy, metadata, savedKeys);
         } catch (IOException | RuntimeException e) {
             savedKeys.discard();
             throw e;

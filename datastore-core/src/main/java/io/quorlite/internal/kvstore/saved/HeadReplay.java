@@ -8,7 +8,7 @@ import org.sqlite.SQLiteConnection;
  * Turns the saved heads into the database's rows: skips the heads of deleted rows, and first scans the rows that were
  * written while the store was too small for a saved index. Single use.
  */
-final class Replay implements HeadScan.Visitor {
+final class HeadReplay implements HeadScan.Visitor {
     private final SQLiteConnection connection;
     private final long[] deleted;
     private final HeadScan.Visitor rows;
@@ -17,7 +17,7 @@ final class Replay implements HeadScan.Visitor {
     private long last = -1;
 
     /** @param deleted the packed revisions of the deleted rows, sorted */
-    Replay(SQLiteConnection connection, long[] deleted, HeadScan.Visitor rows) {
+    HeadReplay(SQLiteConnection connection, long[] deleted, HeadScan.Visitor rows) {
         this.connection = connection;
         this.deleted = deleted;
         this.rows = rows;
