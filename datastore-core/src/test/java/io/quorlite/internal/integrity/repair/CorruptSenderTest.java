@@ -158,6 +158,8 @@ class CorruptSenderTest {
     private void addVotersAndCompactLogs() throws Exception {
         cluster.addVoter("n2", 2);
         cluster.addVoter("n3", 3);
+        // A database never sees configuration entries, so the log can be compacted only after a later write.
+        put(cluster.leader(), "after", "the promotions");
         cluster.awaitEqual();
         for (String name : new String[] {"n1", "n2", "n3"}) {
             get(cluster.member(name).compactLog()); // also checkpoints the databases
