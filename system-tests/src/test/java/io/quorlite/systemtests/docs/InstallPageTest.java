@@ -71,6 +71,9 @@ class InstallPageTest {
             assertThat(reader.differences()).isEmpty();
             usesItsCaches(shell, "run --help");
             usesItsCaches(shell, "version");
+            PrivateShell.Ended small =
+                    shell.run("NODE_AGENT_PROFILE=small NODE_AGENT_JAVA_OPTIONS=-Xshare:on node-agent run --help");
+            assertThat(small.exitCode()).as(String.join("\n", small.printed())).isZero();
         }
         assertThat(folder.resolve("tmp")).doesNotExist();
     }
