@@ -3,6 +3,7 @@ package io.quorlite.internal.raft.jraft;
 import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,25 @@ import org.jspecify.annotations.Nullable;
 final class AppendPipelines {
     /** The requests with entries that a replicator sends to one follower between two probes. */
     static final class Pipeline {
-        volatile boolean broken;
+        private final AtomicLong requests = new AtomicLong();
+        private final AtomicLong firstFailed = new AtomicLong(Long.MAX_VALUE);
+
+        /** Returns the position of a new request, from 1. */
+        long add() {
+            return requests.incrementAndGet();
+        }
+
+        void failed(long position) {
+            firstFailed.accumulateAndGet(position, Math::min);
+        }
+
+        /**
+         * Returns whether a request follows a failed one. Earlier requests must still be sent: a large backlog overflows
+         * the outbound queue in every pipeline, so the follower would otherwise never receive an entry.
+         */
+        boolean followsFailure(long position) {
+            return position > firstFailed.get();
+        }
     }
 
     private final Map<Long, Pipeline> current = new ConcurrentHashMap<>();
@@ -25,7 +44,7 @@ final class AppendPipelines {
         }
         Pipeline replaced = request.hasData() ? current.remove(memberId) : null;
         if (replaced != null) {
-            replaced.broken = true;
+            replaced.failed(0);
         }
         return null;
     }

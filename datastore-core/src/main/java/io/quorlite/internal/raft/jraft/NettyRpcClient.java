@@ -194,7 +194,8 @@ final class NettyRpcClient implements RpcClient {
                 : options.responseTimeoutNanos(kind, timeoutMillis);
         AppendPipelines.Pipeline pipeline =
                 message instanceof AppendEntriesRequest append ? pipelines.of(memberId, append) : null;
-        if (pipeline != null && pipeline.broken) {
+        long position = pipeline == null ? 0 : pipeline.add();
+        if (pipeline != null && pipeline.followsFailure(position)) {
             failed.take(new RemotingException("AppendEntries was not sent, because an earlier request failed"));
             return;
         }
@@ -226,12 +227,12 @@ final class NettyRpcClient implements RpcClient {
             /** Lets log entries wait for a slow link without a time limit, as long as the follower can accept them. */
             @Override
             public boolean isObsolete(boolean overdue) {
-                return pipeline == null ? overdue : pipeline.broken || isTermOver(term);
+                return pipeline == null ? overdue : pipeline.followsFailure(position) || isTermOver(term);
             }
 
             private void over() {
                 if (pipeline != null) {
-                    pipeline.broken = true;
+                    pipeline.failed(position);
                 }
                 if (tracked != null) {
                     tracked.failed();
