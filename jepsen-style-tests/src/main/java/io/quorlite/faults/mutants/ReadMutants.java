@@ -37,7 +37,7 @@ final class ReadMutants {
                                 "register",
                                 Rewrite.advice(PAIRS, "twoAreQuorum", Always.class),
                                 Rewrite.advice(ENGINE, "handleStepDownTimeout", Skip.ReturningNothing.class))
-                        .under("partition-halves", 45)
+                        .under("partition-halves", 60)
                         .onNodes(5),
                 Mutant.of(
                                 "read-from-here",
