@@ -25,6 +25,13 @@ final class EngineOptions {
      */
     private static final int HEARTBEATS = 5;
 
+    /**
+     * The AppendEntries requests that the leader sends ahead to one follower. At 512 KiB each, they fill the largest
+     * send window. SOFAJRaft reads them from the log in one burst on the peer event loop, so more requests would delay
+     * heartbeats and overflow the outbound queue.
+     */
+    private static final int APPENDS_IN_FLIGHT = 32;
+
     private EngineOptions() {}
 
     static void set(NodeOptions options, RaftConfig config, Configuration initial) {
@@ -68,7 +75,7 @@ final class EngineOptions {
         raft.setMaxBodySize(512 << 10);
         raft.setMaxAppendBufferSize(1 << 20);
         raft.setReplicatorPipeline(true);
-        raft.setMaxReplicatorInflightMsgs(256);
+        raft.setMaxReplicatorInflightMsgs(APPENDS_IN_FLIGHT);
         raft.setOpenStatistics(false);
         return raft;
     }

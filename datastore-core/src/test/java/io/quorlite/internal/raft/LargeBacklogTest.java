@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 @RealTime
 @Full
 class LargeBacklogTest {
-    private static final int ENTRIES = 80;
-    private static final int ENTRY_BYTES = 1 << 20;
+    private static final int ENTRIES = 30;
+    private static final int ENTRY_BYTES = 3 << 20;
 
     @TempDir
     Path directory;

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which AppendEntries requests a follower can still accept. SOFAJRaft sends up to 256 requests ahead. After one
+ * Tracks which AppendEntries requests a follower can still accept. SOFAJRaft sends many requests ahead. After one
  * of them fails, the follower rejects all later ones, until SOFAJRaft starts over with a probe. On a slow link, sending
  * those requests would waste minutes. Thread-safe.
  */
@@ -27,7 +27,7 @@ final class AppendPipelines {
         }
 
         /**
-         * Returns whether a request follows a failed one. Earlier requests must still be sent: a large backlog overflows
+         * Returns whether a request follows a failed one. Earlier requests must still be sent: a backlog of large entries overflows
          * the outbound queue in every pipeline, so the follower would otherwise never receive an entry.
          */
         boolean followsFailure(long position) {
