@@ -311,7 +311,7 @@ public final class SnapshotDownload {
             }
             ByteBuffer chunk = response == null || response.outcome() != PeerResponse.Outcome.DONE
                     ? null
-                    : SnapshotMessages.checkedChunk(response.value());
+                    : SnapshotMessages.checkedChunk(response);
             if (chunk != null && chunk.remaining() == length) {
                 SnapshotStagingFile.write(target.channel(), chunk, oldest.offset());
                 target.sync().written(length);

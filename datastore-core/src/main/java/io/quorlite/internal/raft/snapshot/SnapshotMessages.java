@@ -84,21 +84,25 @@ public final class SnapshotMessages {
         return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
-    /** Encodes the response to a READ request. */
-    static byte[] chunk(SnapshotBytes content, long offset, long end) throws IOException {
-        int length = (int) (end - offset);
-        ByteBuffer message = ByteBuffer.allocate(CRC_BYTES + length);
-        content.read(message.position(CRC_BYTES), offset);
-        return message.putInt(0, Crc.of(message.array(), CRC_BYTES, length)).array();
+    /** Returns the size of the whole response to a READ request for {@code length} bytes. */
+    static int chunkResponseBytes(int length) {
+        return PeerResponse.HEADER_BYTES + CRC_BYTES + length;
     }
 
-    /** Returns the chunk's data, or null if the checksum does not match. */
-    static @Nullable ByteBuffer checkedChunk(byte[] message) {
-        if (message.length < CRC_BYTES) {
+    /** Fills {@code response}, of {@link #chunkResponseBytes} bytes, with the whole response to a READ request. */
+    static void writeChunk(byte[] response, SnapshotBytes content, long offset) throws IOException {
+        int dataAt = chunkResponseBytes(0);
+        content.read(ByteBuffer.wrap(response).position(dataAt), offset);
+        PeerResponse.beginDone(ByteBuffer.wrap(response)).putInt(Crc.of(response, dataAt, response.length - dataAt));
+    }
+
+    /** Returns the data of a successful response to a READ request, or null if the checksum does not match. */
+    static @Nullable ByteBuffer checkedChunk(PeerResponse response) {
+        ByteBuffer in = response.valueBuffer();
+        if (in.remaining() < CRC_BYTES) {
             return null;
         }
-        ByteBuffer in = ByteBuffer.wrap(message);
         int crc = in.getInt();
-        return crc == Crc.of(message, CRC_BYTES, message.length - CRC_BYTES) ? in : null;
+        return crc == Crc.of(in.array(), in.position(), in.remaining()) ? in : null;
     }
 }

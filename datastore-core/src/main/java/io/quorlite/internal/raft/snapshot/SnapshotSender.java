@@ -60,6 +60,7 @@ public final class SnapshotSender {
     private final FatalFailures failures;
     private final TreeMap<Long, OfferedSnapshot> snapshots = new TreeMap<>();
     private @Nullable String lastFailure;
+    private byte[] chunkResponse = new byte[0]; // reused, because the transport copies a response at once
     private long retryNanos;
     private long nextId = System.nanoTime(); // must not collide with the IDs of an earlier process run
 
@@ -233,11 +234,25 @@ public final class SnapshotSender {
     }
 
     private void read(long from, byte[] request, PeerReply reply) {
-        respondWithRange(from, request, reply, SnapshotMessages.CHUNK_BYTES_MAX, SnapshotMessages::chunk);
+        respondWithRange(from, request, reply, SnapshotMessages.CHUNK_BYTES_MAX, this::chunk);
+    }
+
+    private byte[] chunk(SnapshotBytes content, long offset, long end) throws IOException {
+        int bytes = SnapshotMessages.chunkResponseBytes((int) (end - offset));
+        if (chunkResponse.length != bytes) {
+            chunkResponse = new byte[bytes];
+        }
+        SnapshotMessages.writeChunk(chunkResponse, content, offset);
+        return chunkResponse;
     }
 
     private void hashes(long from, byte[] request, PeerReply reply) {
-        respondWithRange(from, request, reply, SnapshotMessages.HASHED_BYTES_MAX, BlockHashes::of);
+        respondWithRange(
+                from,
+                request,
+                reply,
+                SnapshotMessages.HASHED_BYTES_MAX,
+                (content, offset, end) -> PeerResponse.done(BlockHashes.of(content, offset, end)));
     }
 
     /** Computes the response for a byte range of a snapshot. */
@@ -264,7 +279,7 @@ public final class SnapshotSender {
         snapshot.users.add(from);
         snapshot.usedNanos = System.nanoTime();
         try {
-            reply.send(PeerResponse.done(part.read(snapshot, offset, Math.min(length, offset + wanted))));
+            reply.send(part.read(snapshot, offset, Math.min(length, offset + wanted)));
         } catch (IOException e) {
             failures.log("cannot read the snapshot that is being sent", e);
             delete(snapshot);
@@ -293,6 +308,7 @@ public final class SnapshotSender {
 
     private void delete(OfferedSnapshot snapshot) {
         snapshots.remove(snapshot.id);
+        chunkResponse = new byte[0];
         try {
             snapshot.delete();
         } catch (IOException e) {

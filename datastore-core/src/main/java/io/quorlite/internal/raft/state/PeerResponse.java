@@ -6,6 +6,7 @@ import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationException.Kind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * The response to an RPC between members: one byte for the outcome, followed by either the value or the error kind's
@@ -19,12 +20,20 @@ public final class PeerResponse {
         UNKNOWN
     }
 
-    private final Outcome outcome;
-    private final byte[] value;
+    /** The bytes that precede the value. */
+    public static final int HEADER_BYTES = 1;
 
-    private PeerResponse(Outcome outcome, byte[] value) {
+    private final Outcome outcome;
+    private final byte[] encoded;
+
+    private PeerResponse(Outcome outcome, byte[] encoded) {
         this.outcome = outcome;
-        this.value = value;
+        this.encoded = encoded;
+    }
+
+    /** Writes the start of a successful response, for a caller that appends a large value without copying it. */
+    public static ByteBuffer beginDone(ByteBuffer response) {
+        return response.put((byte) Outcome.DONE.ordinal());
     }
 
     public static byte[] done(byte[] value) {
@@ -47,13 +56,11 @@ public final class PeerResponse {
 
     public static PeerResponse decode(byte[] bytes) {
         if (bytes.length == 0 || bytes[0] < 0 || bytes[0] >= Outcome.values().length) {
-            return new PeerResponse(
+            return decode(failed(
                     Outcome.UNKNOWN,
-                    "TIMEOUT\nreceived a malformed response from another member".getBytes(StandardCharsets.UTF_8));
+                    new ReplicationException(Kind.TIMEOUT, "received a malformed response from another member")));
         }
-        byte[] value = new byte[bytes.length - 1];
-        System.arraycopy(bytes, 1, value, 0, value.length);
-        return new PeerResponse(Outcome.values()[bytes[0]], value);
+        return new PeerResponse(Outcome.values()[bytes[0]], bytes);
     }
 
     public Outcome outcome() {
@@ -61,15 +68,20 @@ public final class PeerResponse {
     }
 
     public byte[] value() {
-        return value;
+        return Arrays.copyOfRange(encoded, HEADER_BYTES, encoded.length);
+    }
+
+    /** Returns the value without copying it, as the remaining bytes of a heap buffer. */
+    public ByteBuffer valueBuffer() {
+        return ByteBuffer.wrap(encoded).position(HEADER_BYTES);
     }
 
     public long longValue() {
-        return ByteBuffer.wrap(value).getLong();
+        return valueBuffer().getLong();
     }
 
     public ReplicationException reason() {
-        String text = new String(value, StandardCharsets.UTF_8);
+        String text = new String(value(), StandardCharsets.UTF_8);
         int end = text.indexOf('\n');
         String name = end < 0 ? text : text.substring(0, end);
         for (Kind kind : Kind.values()) {
@@ -103,9 +115,9 @@ public final class PeerResponse {
     }
 
     private static byte[] encode(Outcome outcome, byte[] value) {
-        byte[] bytes = new byte[1 + value.length];
+        byte[] bytes = new byte[HEADER_BYTES + value.length];
         bytes[0] = (byte) outcome.ordinal();
-        System.arraycopy(value, 0, bytes, 1, value.length);
+        System.arraycopy(value, 0, bytes, HEADER_BYTES, value.length);
         return bytes;
     }
 }
