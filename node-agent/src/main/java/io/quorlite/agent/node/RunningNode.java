@@ -10,6 +10,7 @@ import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.logging.AgentLogging;
 import io.quorlite.agent.logging.JdkLogBridge;
+import io.quorlite.internal.raft.snapshot.SnapshotProgress;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import java.io.IOException;
@@ -163,14 +164,23 @@ public final class RunningNode {
                 return true;
             }
             if (System.nanoTime() > nextMessageNanos) {
-                print(String.format(
-                        "node %s is waiting for a leader: the cluster has %d members, and a quorum must be running",
-                        settings.name(), node.store().members().size()));
+                boolean hasLeader = node.store().recentReplication().leaderId() != 0;
+                print(StartupMessage.of(
+                        settings.name(), hasLeader, node.store().members().size(), snapshotProgress()));
                 nextMessageNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         return false;
+    }
+
+    private SnapshotProgress snapshotProgress() {
+        try {
+            return SnapshotProgress.in(new DataFolder(settings.dataDirectory()).staging());
+        } catch (IOException e) {
+            LOG.debug("cannot read the progress of the snapshot download", e);
+            return new SnapshotProgress(0, 0);
+        }
     }
 
     /** Prints a message to standard output, or logs it if the log format is JSON. */
