@@ -9,7 +9,7 @@ import (
 
 const (
 	pageSize       = 500
-	objectsMax     = 9_999_999 // keys have seven digits
+	objectsMax     = 10_000_000 // keys have seven digits, and count from 0
 	creators       = 16
 	requestTimeout = 30 * time.Second
 )

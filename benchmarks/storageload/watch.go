@@ -57,7 +57,8 @@ func startRangeWatches(ctx context.Context, client *clientv3.Client, after int64
 	w := &watch{failure: make(chan error, data.watches)}
 	w.revision.Store(after)
 	for i := range data.watches {
-		from, to := keyOf(i*data.count/data.watches), keyOf((i+1)*data.count/data.watches)
+		// The range ends right after its last key, because the next object's number may need another digit.
+		from, to := keyOf(i*data.count/data.watches), keyOf((i+1)*data.count/data.watches-1)+"\x00"
 		// The client opens a stream for each distinct metadata, which spreads the watches over the nodes.
 		stream := metadata.AppendToOutgoingContext(ctx, "stream", strconv.Itoa(i%rangeStreams))
 		responses := client.Watch(stream, from, clientv3.WithRange(to), clientv3.WithPrevKV(), clientv3.WithRev(after+1))
