@@ -60,17 +60,14 @@ public final class CopyVerifier {
     public static CopiedDatabase verify(Path copy, Throttle throttle, HeadScan.Visitor rows) throws IOException {
         CopiedDatabase metadata = readMetadata(copy);
         if (!throttle.isNone()) {
-            check(copy, throttle, connection -> {
-                verifyRows(connection, rows);
-                DatabaseCopies.checkTrees(connection);
-            });
+            verifyRows(copy, throttle, rows);
+            checkTrees(copy, throttle);
             return metadata;
         }
         CompletableFuture<Void> trees = CompletableFuture.runAsync(
-                () -> check(copy, Throttle.none(), DatabaseCopies::checkTrees),
-                task -> DaemonThreads.start("check-trees", task));
+                () -> checkTrees(copy, throttle), task -> DaemonThreads.start("check-trees", task));
         try {
-            check(copy, throttle, connection -> verifyRows(connection, rows));
+            verifyRows(copy, throttle, rows);
         } finally {
             var unused = trees.handle((done, failure) -> true).join(); // the caller may change the file afterwards
         }
@@ -82,15 +79,21 @@ public final class CopyVerifier {
         return metadata;
     }
 
-    private interface Check {
-        void run(Connection connection) throws SQLException;
-    }
-
-    private static void check(Path copy, Throttle throttle, Check check) {
+    private static void verifyRows(Path copy, Throttle throttle, HeadScan.Visitor rows) {
         try (Connection connection = DatabaseCopies.open(copy, throttle)) {
-            check.run(connection);
+            verifyRows(connection, rows);
         } catch (SQLException e) {
             throw StorageException.of("verifying the database copy " + copy, e);
+        }
+    }
+
+    private static void checkTrees(Path copy, Throttle throttle) {
+        try {
+            DatabaseCopies.checkTrees(copy, "history", throttle);
+        } catch (SQLException e) {
+            throw StorageException.of("verifying the database copy " + copy, e);
+        } catch (IOException e) {
+            throw new StorageException("cannot read the database copy " + copy + ": " + e.getMessage(), e);
         }
     }
 

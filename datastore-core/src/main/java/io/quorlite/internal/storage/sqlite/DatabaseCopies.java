@@ -2,6 +2,7 @@ package io.quorlite.internal.storage.sqlite;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
@@ -300,7 +301,36 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Checks the B-trees like {@link #checkTrees}, but accepts pages that no table uses. A client leaves such pages if it removes a table with
+     * Opens a copy and checks its B-trees like {@link #checkTrees(Connection)}. Uses a {@link TreeReadAhead} for the
+     * table {@code largeTable}.
+     */
+    public static void checkTrees(Path copy, String largeTable, Throttle throttle) throws IOException, SQLException {
+        try (RandomAccessFile file = new RandomAccessFile(copy.toFile(), "r");
+                Connection connection = open(copy)) {
+            long root = SqliteDatabase.queryLong(
+                    connection,
+                    "SELECT coalesce(max(rootpage), 0) FROM sqlite_schema WHERE name = '" + largeTable + "'");
+            TreeReadAhead ahead = new TreeReadAhead(file, (int) DatabasePages.bytes(connection), root);
+            // While SQLite checks a B-tree, each page counts as one instruction.
+            Steps steps = new Steps(() -> {
+                throttle.step();
+                var unused = ahead.advance(STEP_INSTRUCTIONS);
+            });
+            steps.step.run();
+            setProgressHandler(connection, steps);
+            try {
+                checkTrees(connection);
+            } catch (SQLException | CorruptDatabaseException e) {
+                if (steps.failure != null) {
+                    throw steps.failure;
+                }
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Checks the B-trees like {@link #checkTrees(Connection)}, but accepts pages that no table uses. A client leaves such pages if it removes a table with
      * {@code PRAGMA writable_schema}.
      */
     public static void checkReachableTrees(Connection connection) throws SQLException {
