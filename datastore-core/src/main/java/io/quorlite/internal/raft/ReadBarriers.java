@@ -141,7 +141,8 @@ final class ReadBarriers {
         if (response.outcome() != PeerResponse.Outcome.DONE) {
             return CompletableFuture.failedFuture(response.reason());
         }
-        if (response.value().length > Long.BYTES && response.value()[Long.BYTES] == ACCEPTS_PROOF) {
+        byte[] value = response.value();
+        if (value.length > Long.BYTES && value[Long.BYTES] == ACCEPTS_PROOF) {
             termAcceptingProof = term;
         }
         return CompletableFuture.completedFuture(response.longValue());

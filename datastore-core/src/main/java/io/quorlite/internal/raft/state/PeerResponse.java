@@ -67,6 +67,7 @@ public final class PeerResponse {
         return outcome;
     }
 
+    /** Returns a copy of the value. */
     public byte[] value() {
         return Arrays.copyOfRange(encoded, HEADER_BYTES, encoded.length);
     }
