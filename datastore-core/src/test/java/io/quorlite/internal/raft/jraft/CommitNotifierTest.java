@@ -32,14 +32,16 @@ class CommitNotifierTest {
 
     @BeforeEach
     void electLeaderWithoutHeartbeats() throws Exception {
+        // SOFAJRaft fixes the heartbeat interval at startup, and a member without heartbeats starts no election either.
+        // Another member therefore wins the first election. A timeout above six hours would overflow the leader lease.
+        int hour = (int) TimeUnit.HOURS.toMillis(1);
+        group.members.stream().skip(1).forEach(member -> member.electionTimeoutMillis = hour);
         EngineMember first = group.start().leader();
         leader = group.follower();
         followers = group.members.stream().filter(member -> member != leader).toList();
         assertThat(first.propose(0).get().isOk()).isTrue();
         awaitApplied(1);
-        // A replicator keeps the heartbeat interval with which it started, so the new timeout needs a new leader.
-        // A timeout above six hours would overflow SOFAJRaft's leader lease, and that leader would step down.
-        group.members.forEach(member -> member.node().resetElectionTimeoutMs((int) TimeUnit.HOURS.toMillis(1)));
+        first.node().resetElectionTimeoutMs(hour);
         assertThat(first.node().transferLeadershipTo(PeerIds.of(leader.id)).isOk())
                 .isTrue();
         Polling.await("the leadership is transferred", () -> EngineGroup.leads(leader));

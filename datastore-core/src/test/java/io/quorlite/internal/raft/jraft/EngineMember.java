@@ -44,7 +44,8 @@ final class EngineMember implements AutoCloseable {
     final long id;
     private final AddressBook book;
     private final List<Long> members;
-    private final int electionTimeoutMillis;
+    /** The election timeout for the next start. A leader sends ten heartbeats in that time. */
+    int electionTimeoutMillis;
     /** The group ID in SOFAJRaft's process-wide registry. */
     String group = "group";
 
