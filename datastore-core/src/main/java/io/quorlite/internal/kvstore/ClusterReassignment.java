@@ -131,7 +131,8 @@ public final class ClusterReassignment {
 
     private static void verify(SQLiteConnection connection, PositionRow meta) throws SQLException {
         RecordSum sum = new RecordSum();
-        HeadScan.visit(connection, (packed, key, createRevision, version, lease, checksum) -> sum.add(checksum));
+        HeadScan.visit(
+                connection, (packed, key, createRevision, version, lease, valueLength, checksum) -> sum.add(checksum));
         SqliteLeases.load(connection, sum);
         SqliteRecords.load(connection, sum);
         sum.verify(meta);

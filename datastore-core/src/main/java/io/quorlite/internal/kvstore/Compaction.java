@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A sweep has three phases. It collects obsolete revisions from the key index, a bounded number of keys at a time.
  * It deletes their rows in revision order, which empties whole pages instead of touching many. Then it returns free
  * pages to the file system. Progress is not persisted: after a restart the sweep starts over and finds only the
- * remaining rows. Between two sweeps, the saved index is rewritten if it holds many deleted rows.
+ * remaining rows. Between two sweeps, the saved index is rewritten if it holds many deleted rows. A version stops
+ * counting towards the space of its prefix in the first phase.
  */
 final class Compaction {
     /**

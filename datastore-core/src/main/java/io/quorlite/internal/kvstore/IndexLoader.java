@@ -44,14 +44,14 @@ final class IndexLoader {
     }
 
     /** Adds a row. Rows must arrive in revision order. */
-    void add(long packed, Bytes key, long createRevision, long version, long lease) {
+    void add(long packed, Bytes key, long createRevision, long version, long lease, int valueLength) {
         long main = Revision.mainOf(packed);
         if (main > meta.revision()) {
             throw new CorruptDatabaseException(
                     "history row " + Revision.unpack(packed) + " is above the store's revision " + meta.revision());
         }
         boolean tombstone = version == 0;
-        KeyState before = index.append(key, packed, tombstone, createRevision, version);
+        KeyState before = index.append(key, packed, tombstone, createRevision, version, valueLength);
         warnIfLarge(before == null ? IndexSize.of(1, key.length(), 1) : IndexSize.of(0, 0, 1));
         boolean consistent =
                 tombstone ? createRevision == 0 && lease == 0 : follows(main, createRevision, version, before);

@@ -56,12 +56,15 @@ record LoadedStore(KeyIndex index, SortedMap<Bytes, Long> attachments, List<Leas
         RecordSum sum = new RecordSum();
         IndexLoader loader = new IndexLoader(meta);
         saved.replay(
-                connection, meta.revision(), databaseBytes, (packed, key, createRevision, version, lease, checksum) -> {
+                connection,
+                meta.revision(),
+                databaseBytes,
+                (packed, key, createRevision, version, lease, valueLength, checksum) -> {
                     sum.add(checksum);
                     if (sum.records() > recordsMax) {
                         sum.verify(meta);
                     }
-                    loader.add(packed, key, createRevision, version, lease);
+                    loader.add(packed, key, createRevision, version, lease, valueLength);
                 });
         List<Lease> leases = SqliteLeases.load(connection, sum);
         List<SystemRecord> records = SqliteRecords.load(connection, sum);

@@ -5,8 +5,11 @@ import io.quorlite.internal.kvstore.file.CopiedDatabase;
 import io.quorlite.internal.kvstore.file.CopyVerifier;
 import io.quorlite.internal.kvstore.file.StagedBackup;
 import io.quorlite.internal.kvstore.file.StoreFile;
+import io.quorlite.internal.kvstore.index.GroupedSpace;
+import io.quorlite.internal.kvstore.index.KeyGrouping;
 import io.quorlite.internal.kvstore.index.KeyIndex;
 import io.quorlite.internal.kvstore.index.RowCache;
+import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.kvstore.table.HistoryHash;
 import io.quorlite.internal.kvstore.table.HistoryHasher;
@@ -46,6 +49,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -183,8 +187,15 @@ public final class SqliteStore implements Store {
                 index,
                 cache,
                 unsaved,
-                (packed, key, createRevision, version, lease, checksum) -> savedKeys.written(
-                        writer.size().inUseBytes(), packed, key, createRevision, version, lease, checksum));
+                (packed, key, createRevision, version, lease, valueLength, checksum) -> savedKeys.written(
+                        writer.size().inUseBytes(),
+                        packed,
+                        key,
+                        createRevision,
+                        version,
+                        lease,
+                        valueLength,
+                        checksum));
         this.leases = new SqliteLeases(writer);
         this.records = new SqliteRecords(writer);
         this.staging = new SqliteStaging(writer);
@@ -403,6 +414,11 @@ public final class SqliteStore implements Store {
     }
 
     @Override
+    public void track(Collection<Bytes> prefixes) {
+        index.track(prefixes);
+    }
+
+    @Override
     public long contentHash() {
         return writer.contentHash();
     }
@@ -493,6 +509,21 @@ public final class SqliteStore implements Store {
     @Override
     public long count(KeyRange range) {
         return index.count(range, KeyIndex.limitOf(position().revision()));
+    }
+
+    @Override
+    public SpaceUsage space(KeyRange range) {
+        return index.space(range);
+    }
+
+    @Override
+    public <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax) {
+        return index.spaceByGroup(range, grouping, groupsMax);
+    }
+
+    @Override
+    public SpaceUsage trackedSpace(Bytes prefix) {
+        return index.trackedSpace(prefix);
     }
 
     @Override

@@ -1,6 +1,10 @@
 package io.quorlite.internal.kvstore;
 
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.index.GroupedSpace;
+import io.quorlite.internal.kvstore.index.KeyGrouping;
+import io.quorlite.internal.kvstore.index.KeyIndex;
+import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.kvstore.table.HistoryHash;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.lease.Lease;
@@ -19,6 +23,7 @@ import io.quorlite.mvcc.KeyValue;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -264,6 +269,23 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
 
     /** Returns the current number of keys in {@code range}. Uses only memory and never blocks. */
     long count(KeyRange range);
+
+    /**
+     * Returns the space of the keys in {@code range}, with their history. Uses only memory and never blocks. The result
+     * may include the open batch, and is not an atomic snapshot while there are writes.
+     */
+    SpaceUsage space(KeyRange range);
+
+    /** Returns the space in {@code range} by group, like {@link #space}; see {@link KeyIndex#spaceByGroup}. */
+    <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax);
+
+    /** Sets the prefixes for which {@link #trackedSpace} takes constant time. Apply thread only. */
+    default void track(Collection<Bytes> prefixes) {}
+
+    /** Returns the {@link #space} of the keys that start with {@code prefix}. */
+    default SpaceUsage trackedSpace(Bytes prefix) {
+        return space(KeyRange.prefix(prefix));
+    }
 
     /**
      * Loads the newest versions of {@code keys} into the row cache for upcoming reads, as far as they fit. May block on

@@ -23,8 +23,8 @@ record VerifiedDatabaseFile(Path copy, CopiedDatabase metadata, SavedIndex saved
             CopiedDatabase metadata = CopyVerifier.verify(
                     copy,
                     throttle,
-                    (packed, key, createRevision, version, lease, checksum) ->
-                            savedKeys.scanned(bytes, packed, key, createRevision, version, lease, checksum));
+                    (packed, key, createRevision, version, lease, valueLength, checksum) -> savedKeys.scanned(
+                            bytes, packed, key, createRevision, version, lease, valueLength, checksum));
             savedKeys.close();
             return new VerifiedDatabaseFile(copy, metadata, savedKeys);
         } catch (IOException | RuntimeException e) {

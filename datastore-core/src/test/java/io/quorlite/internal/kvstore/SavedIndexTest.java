@@ -3,6 +3,7 @@ package io.quorlite.internal.kvstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.mvcc.KeySpace;
 import io.quorlite.internal.mvcc.Revision;
@@ -10,6 +11,7 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.testing.Seeds;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -134,6 +137,8 @@ class SavedIndexTest {
         corruptCanary();
         fixture.store = fixture.open();
         assertThat(fixture.store.position().revision()).isEqualTo(2);
+        assertThat(fixture.store.space(KeyRange.prefix(Bytes.utf8("large"))))
+                .isEqualTo(new SpaceUsage(1, 1, 64 + 5 + SavedIndex.DATABASE_BYTES_MIN));
     }
 
     @Test
@@ -371,7 +376,19 @@ class SavedIndexTest {
         try (StoreFixture scanned = StoreFixture.withSavedIndexFrom(copy, Long.MAX_VALUE)) {
             assertThat(state(fixture)).isEqualTo(state(scanned));
         }
+        assertThat(fixture.store.space(KeyRange.all())).isEqualTo(spaceInTable(copy));
         Files.delete(copy);
+    }
+
+    private static SpaceUsage spaceInTable(Path database) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database);
+                Statement statement = connection.createStatement();
+                ResultSet sums = statement.executeQuery("SELECT sum(version > 0), sum(versions), sum(bytes) FROM"
+                        + " (SELECT max(revision), version, count(*) AS versions,"
+                        + " sum(64 + length(key) + length(value)) AS bytes FROM history GROUP BY key)")) {
+            sums.next();
+            return new SpaceUsage(sums.getLong(1), sums.getLong(2), sums.getLong(3));
+        }
     }
 
     /** Describes a store that was just opened: its size, leased keys, and oldest and newest readable versions. */

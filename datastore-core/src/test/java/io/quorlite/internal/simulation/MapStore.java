@@ -3,6 +3,9 @@ package io.quorlite.internal.simulation;
 import io.quorlite.internal.kvstore.HistoryBatch;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.index.GroupedSpace;
+import io.quorlite.internal.kvstore.index.KeyGrouping;
+import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.kvstore.table.HistoryHash;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.lease.Lease;
@@ -101,6 +104,16 @@ final class MapStore implements Store {
     @Override
     public List<SystemRecord> takeRecords() {
         return List.copyOf(records.values());
+    }
+
+    @Override
+    public SpaceUsage space(KeyRange range) {
+        throw new UnsupportedOperationException("the simulation does not measure space");
+    }
+
+    @Override
+    public <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax) {
+        throw new UnsupportedOperationException("the simulation does not measure space");
     }
 
     @Override

@@ -5,7 +5,10 @@ import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.index.GroupedSpace;
 import io.quorlite.internal.kvstore.index.IndexSize;
+import io.quorlite.internal.kvstore.index.KeyGrouping;
+import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.lease.LeaseTable;
 import io.quorlite.internal.statemachine.KvStateMachine;
@@ -19,6 +22,7 @@ import io.quorlite.internal.storage.sqlite.PinnedFile;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.SystemTable;
+import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
@@ -72,6 +76,7 @@ public final class StoreState implements AutoCloseable {
     private volatile @Nullable DatastoreException outOfService;
     private volatile boolean corrupt;
     private boolean betweenDatabases; // old database closed, new one not yet open; guarded by both locks
+    private List<Bytes> trackedPrefixes = List.of(); // guarded by writing
     private @Nullable CorruptDatabaseException corruptionAtStart;
     private volatile @Nullable StorePosition lastKnown; // position of a database that was corrupt at startup
 
@@ -183,6 +188,38 @@ public final class StoreState implements AutoCloseable {
         } finally {
             swapping.readLock().unlock();
         }
+    }
+
+    /**
+     * Returns the space of the keys in {@code range}; see {@link Store#space}. Takes no lock, so the result is
+     * incomplete while the database is being replaced.
+     */
+    public SpaceUsage space(KeyRange range) {
+        return opened.store.space(range);
+    }
+
+    /** Returns the space in {@code range} by group, like {@link #space}. May visit every key, which can take seconds. */
+    public <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax) {
+        return opened.store.spaceByGroup(range, grouping, groupsMax);
+    }
+
+    /** Sets the prefixes for which {@link #trackedSpace} takes constant time, in this database and its replacements. */
+    public void track(List<Bytes> prefixes) {
+        writing.lock();
+        try {
+            trackedPrefixes = prefixes;
+            opened.store.track(prefixes);
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /**
+     * Returns the space of the keys that start with {@code prefix}, without waiting. While the database is being
+     * replaced, a tracked prefix has its last value in the old database.
+     */
+    public SpaceUsage trackedSpace(Bytes prefix) {
+        return opened.store.trackedSpace(prefix);
     }
 
     /** Verifies the whole database; see {@link Store#checkIntegrity}. */
@@ -553,6 +590,7 @@ public final class StoreState implements AutoCloseable {
         Store store = stores.open(database, readConnections, fatal);
         try {
             requireCluster(store);
+            store.track(trackedPrefixes);
             return new Opened(store, machineOver(store));
         } catch (IOException | RuntimeException e) {
             store.abandon();

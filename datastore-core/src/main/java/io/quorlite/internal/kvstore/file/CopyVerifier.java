@@ -25,7 +25,8 @@ import java.util.concurrent.CompletionException;
 
 /** Verifies the integrity of a copy of the key-value database file, such as a snapshot or backup. Stateless. */
 public final class CopyVerifier {
-    private static final HeadScan.Visitor IGNORE = (packed, key, createRevision, version, lease, checksum) -> {};
+    private static final HeadScan.Visitor IGNORE =
+            (packed, key, createRevision, version, lease, valueLength, checksum) -> {};
 
     private CopyVerifier() {}
 
@@ -112,7 +113,14 @@ public final class CopyVerifier {
         RecordSum sum = new RecordSum();
         new HistoryRowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
             KeyValue kv = row.withValue();
-            rows.head(row.packed(), kv.key(), kv.createRevision(), kv.version(), kv.lease(), row.checksum());
+            rows.head(
+                    row.packed(),
+                    kv.key(),
+                    kv.createRevision(),
+                    kv.version(),
+                    kv.lease(),
+                    kv.value().length(),
+                    row.checksum());
             sum.add(row.checksum());
             return true;
         });

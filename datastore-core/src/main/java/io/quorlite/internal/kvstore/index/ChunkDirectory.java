@@ -17,7 +17,7 @@ final class ChunkDirectory {
     private final KeyChunk[] chunks;
 
     private ChunkDirectory(KeyChunk[] chunks) {
-        this.chunks = chunks.length == 0 ? new KeyChunk[] {KeyChunk.EMPTY} : chunks;
+        this.chunks = chunks.length == 0 ? new KeyChunk[] {KeyChunk.empty()} : chunks;
     }
 
     /** Returns a directory of {@code chunks}, or of one empty chunk if there are none. */

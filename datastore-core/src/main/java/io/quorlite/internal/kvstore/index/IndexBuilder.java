@@ -37,14 +37,16 @@ public final class IndexBuilder {
     private long[] slots = new long[128];
 
     /** Adds a version and returns the metadata of the key's previous version, or null if the key did not exist. */
-    public @Nullable KeyState append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
+    public @Nullable KeyState append(
+            Bytes key, long packed, boolean tombstone, long createRevision, long version, int valueLength) {
+        int bytes = SpaceUsage.bytesOf(key.length(), valueLength);
         int hash = hash(key.unsafeArray());
         int at = hash & (slots.length - 1);
         for (long slot; (slot = slots[at]) != 0; at = (at + 1) & (slots.length - 1)) {
             if ((int) (slot >>> 32) == hash && keys[(int) slot - 1].equals(key)) {
                 KeyHistory history = histories[(int) slot - 1];
                 KeyState before = history.latest();
-                history.append(packed, tombstone, createRevision, version);
+                history.append(packed, tombstone, createRevision, version, bytes);
                 return before;
             }
         }
@@ -54,7 +56,7 @@ public final class IndexBuilder {
         }
         keys[count] = key;
         histories[count] = new KeyHistory();
-        histories[count].append(packed, tombstone, createRevision, version);
+        histories[count].append(packed, tombstone, createRevision, version, bytes);
         slots[at] = (long) hash << 32 | ++count;
         if (count > slots.length / 4 * 3) {
             growTable();

@@ -13,14 +13,15 @@ import java.sql.Statement;
 public final class IndexSize {
     /**
      * The heap overhead per key in the key index: object headers, fields and references, excluding the key's bytes and
-     * its versions.
+     * {@link #VERSION_BYTES} for each version.
      */
-    private static final int KEY_BYTES = 104;
+    private static final int KEY_BYTES = 98;
 
     /**
-     * The heap bytes per version of a key: an 8-byte revision, plus the spare capacity of an array that grows by 50%.
+     * The heap bytes per version of a key: an 8-byte revision and a 4-byte size, plus the spare capacity of an array
+     * that grows by 50%.
      */
-    private static final int VERSION_BYTES = 12;
+    private static final int VERSION_BYTES = 18;
 
     /** The heap bytes per lease, for its entry in the lease table and its expiry deadline on the leader. */
     private static final int LEASE_BYTES = 300;

@@ -6,19 +6,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A leaf of the {@link KeyIndex}: a sorted group of adjacent keys, each with its versions. Immutable except for the
- * {@link KeyHistory} objects; any other change creates a new chunk.
+ * {@link KeyHistory} objects and {@code space}; any other change creates a new chunk.
  *
  * <p>{@code alive} is the number of keys in the chunk that are not deleted. {@code aliveSince} is the packed revision
  * at which a key in this chunk was last created or deleted. At that revision or any later one exactly {@code alive}
  * keys exist, so a count need not check each key.
+ *
+ * <p>{@code space} is the sum over the chunk's keys. {@link KeyIndex} updates it for each version that it adds or drops,
+ * and a changed copy of a chunk takes it over.
  */
-record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince) {
+record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince, SpaceCounter space) {
     static final int KEYS_MAX = 128;
 
-    static final KeyChunk EMPTY = new KeyChunk(new Bytes[0], new KeyHistory[0], 0, 0);
+    static KeyChunk empty() {
+        return of(new Bytes[0], new KeyHistory[0], 0);
+    }
 
     static KeyChunk of(Bytes[] keys, KeyHistory[] histories, long aliveSince) {
-        return new KeyChunk(keys, histories, countAlive(histories), aliveSince);
+        SpaceUsage sum = sum(histories, 0, histories.length);
+        return new KeyChunk(keys, histories, (int) sum.keys(), aliveSince, new SpaceCounter(sum));
     }
 
     int size() {
@@ -60,8 +66,8 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         moreKeys[at] = key;
         moreHistories[at] = history;
         return exists
-                ? new KeyChunk(moreKeys, moreHistories, alive + 1, packed)
-                : new KeyChunk(moreKeys, moreHistories, alive, aliveSince);
+                ? new KeyChunk(moreKeys, moreHistories, alive + 1, packed, space)
+                : new KeyChunk(moreKeys, moreHistories, alive, aliveSince, space);
     }
 
     /**
@@ -71,7 +77,7 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
      * @param packed the change's main and sub revision, packed into one number
      */
     KeyChunk changed(boolean exists, long packed) {
-        return new KeyChunk(keys, histories, alive + (exists ? 1 : -1), packed);
+        return new KeyChunk(keys, histories, alive + (exists ? 1 : -1), packed, space);
     }
 
     /** Returns a chunk with the keys from position {@code from} (inclusive) to {@code to} (exclusive). */
@@ -85,19 +91,25 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         KeyHistory[] bothHistories = Arrays.copyOf(histories, size() + next.size());
         System.arraycopy(next.keys, 0, bothKeys, size(), next.size());
         System.arraycopy(next.histories, 0, bothHistories, size(), next.size());
-        return new KeyChunk(bothKeys, bothHistories, alive + next.alive, Math.max(aliveSince, next.aliveSince));
+        return new KeyChunk(
+                bothKeys,
+                bothHistories,
+                alive + next.alive,
+                Math.max(aliveSince, next.aliveSince),
+                new SpaceCounter(space.get().plus(next.space.get())));
     }
 
     /**
      * Drops the versions that a compaction supersedes. Returns this chunk, or a copy without the keys that have no
      * version left.
      */
-    KeyChunk compacted(long compacted, KeyHistory.LongSink dropped) {
+    KeyChunk compacted(long compacted, DroppedVersions dropped) {
         Bytes[] keptKeys = keys;
         KeyHistory[] keptHistories = histories;
         int kept = 0;
         for (int i = 0; i < keys.length; i++) {
-            boolean stays = histories[i].compact(compacted, dropped);
+            Bytes key = keys[i];
+            boolean stays = histories[i].compact(compacted, (packed, bytes) -> dropped.accept(key, packed, bytes));
             if (!stays && keptKeys == keys) {
                 keptKeys = keys.clone();
                 keptHistories = histories.clone();
@@ -109,7 +121,8 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         }
         return kept == keys.length
                 ? this
-                : new KeyChunk(Arrays.copyOf(keptKeys, kept), Arrays.copyOf(keptHistories, kept), alive, aliveSince);
+                : new KeyChunk(
+                        Arrays.copyOf(keptKeys, kept), Arrays.copyOf(keptHistories, kept), alive, aliveSince, space);
     }
 
     /**
@@ -129,13 +142,22 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         return count;
     }
 
-    private static int countAlive(KeyHistory[] histories) {
-        int count = 0;
-        for (KeyHistory history : histories) {
-            if (history.newest() > 0) {
-                count++;
-            }
+    /** Returns the space of the keys in positions {@code from} (inclusive) to {@code to} (exclusive). */
+    SpaceUsage spaceOf(int from, int to) {
+        return from == 0 && to == keys.length ? space.get() : sum(histories, from, to);
+    }
+
+    private static SpaceUsage sum(KeyHistory[] histories, int from, int to) {
+        SpaceUsage sum = SpaceUsage.NONE;
+        for (int i = from; i < to; i++) {
+            sum = sum.plus(histories[i].space());
         }
-        return count;
+        return sum;
+    }
+
+    /** A callback for each version that a compaction drops. */
+    @FunctionalInterface
+    interface DroppedVersions {
+        void accept(Bytes key, long packed, int bytes);
     }
 }

@@ -4,7 +4,6 @@ import io.quorlite.internal.mvcc.KeyState;
 import io.quorlite.internal.mvcc.Revision;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +14,17 @@ import org.jspecify.annotations.Nullable;
  * capacity allocates nothing:
  *
  * <pre>
- *   versions[0]       the number of entries; written with release semantics after the new entry
- *   versions[1..n]    the entries, never changed once valid
- *   versions[n+1..]   spare capacity
+ *   versions[0]          the number of entries; written with release semantics after the new entry
+ *   versions[1..n]       the entries, never changed once valid
+ *   versions[n+1..c]     spare capacity; the capacity c is even
+ *   versions[c+1..3c/2]  the bytes of each version, two in one element
+ *   versions[3c/2+1]     the sum of these bytes
  * </pre>
  *
- * Growing and trimming create a new array. A reader that still holds the old array sees a slightly earlier state, as if
+ * Most keys have one version. Their array has only two elements, and the upper half of {@code versions[0]} holds the
+ * version's bytes, so that the size costs no heap.
+ *
+ * <p>Growing and trimming create a new array. A reader that still holds the old array sees a slightly earlier state, as if
  * it had run a moment sooner.
  */
 public final class KeyHistory {
@@ -43,22 +47,70 @@ public final class KeyHistory {
      *
      * @param packed the version's main and sub revision, packed into one number; must be greater than all earlier
      *     revisions
+     * @param bytes the version's size; see {@link SpaceUsage#bytesOf}
      */
-    void append(long packed, boolean tombstone, long createRevision, long version) {
+    void append(long packed, boolean tombstone, long createRevision, long version, int bytes) {
         long[] array = versions;
         int n = (int) array[0];
         long entry = tombstone ? -packed : packed;
-        if (n + 1 < array.length) {
-            array[n + 1] = entry;
-            ELEMENT.setRelease(array, 0, (long) (n + 1));
+        if (n < capacity(array)) {
+            add(array, entry, bytes);
         } else {
-            long[] grown = Arrays.copyOf(array, n + 2 + (n >> 1) + (n > 1 ? 1 : 0));
-            grown[n + 1] = entry;
-            grown[0] = n + 1L;
+            long[] grown = copy(array, 1, n + 1 + (n >> 1));
+            add(grown, entry, bytes);
             versions = grown;
         }
         this.createRevision = createRevision;
         this.version = version;
+    }
+
+    private static int capacity(long[] array) {
+        return array.length == 2 ? 1 : (array.length - 2) / 3 * 2;
+    }
+
+    /** Appends an entry to an array that has spare capacity. */
+    private static void add(long[] array, long entry, int bytes) {
+        int n = (int) array[0];
+        array[n + 1] = entry;
+        if (array.length == 2) {
+            ELEMENT.setRelease(array, 0, (long) bytes << Integer.SIZE | 1);
+            return;
+        }
+        array[capacity(array) + 1 + n / 2] |= (long) bytes << (n % 2 * Integer.SIZE);
+        ELEMENT.setOpaque(array, array.length - 1, array[array.length - 1] + bytes);
+        ELEMENT.setRelease(array, 0, n + 1L);
+    }
+
+    /** Returns the bytes of the version at the array index {@code at}. */
+    private static int bytesAt(long[] array, int at) {
+        return array.length == 2
+                ? (int) (array[0] >>> Integer.SIZE)
+                : (int) (array[capacity(array) + 1 + (at - 1) / 2] >>> ((at - 1) % 2 * Integer.SIZE));
+    }
+
+    /** Returns a new array for at least {@code capacity} entries, with the entries from the array index {@code from} on. */
+    private static long[] copy(long[] array, int from, int capacity) {
+        long[] copy = new long[capacity == 1 ? 2 : 2 + (capacity + 1) / 2 * 3];
+        int n = (int) array[0];
+        if (from == 1 && array.length > 2) { // a key that is rewritten often has a long array, so move it in bulk
+            System.arraycopy(array, 0, copy, 0, n + 1);
+            System.arraycopy(array, capacity(array) + 1, copy, capacity(copy) + 1, (n + 1) / 2);
+            copy[copy.length - 1] = array[array.length - 1];
+            return copy;
+        }
+        for (int at = from; at <= n; at++) {
+            add(copy, array[at], bytesAt(array, at));
+        }
+        return copy;
+    }
+
+    /** Returns the space of the key with all its versions. Any thread may call it. */
+    SpaceUsage space() {
+        long[] array = versions;
+        long first = (long) ELEMENT.getAcquire(array, 0);
+        int n = (int) first;
+        long bytes = array.length == 2 ? first >>> Integer.SIZE : (long) ELEMENT.getOpaque(array, array.length - 1);
+        return new SpaceUsage(array[n] > 0 ? 1 : 0, n, bytes);
     }
 
     /**
@@ -77,11 +129,6 @@ public final class KeyHistory {
         long[] array = versions;
         long newest = array[(int) array[0]];
         return newest > 0 ? new KeyState(createRevision, Revision.mainOf(newest), version) : null;
-    }
-
-    /** Returns the number of versions. Writer thread only. */
-    int size() {
-        return (int) versions[0];
     }
 
     /**
@@ -111,7 +158,7 @@ public final class KeyHistory {
      *
      * @return whether any version remains
      */
-    boolean compact(long compacted, LongSink dropped) {
+    boolean compact(long compacted, VersionSink dropped) {
         long[] array = versions;
         int n = (int) array[0];
         int kept = floorIndex(array, n, Revision.lastOf(compacted)); // the index of the oldest version to keep
@@ -122,16 +169,13 @@ public final class KeyHistory {
             kept++;
         }
         for (int i = 1; i < kept; i++) {
-            dropped.accept(Math.abs(array[i]));
+            dropped.accept(Math.abs(array[i]), bytesAt(array, i));
         }
         if (kept > n) {
             return false;
         }
         if (kept > 1) {
-            long[] trimmed = new long[n - kept + 2];
-            System.arraycopy(array, kept, trimmed, 1, n - kept + 1);
-            trimmed[0] = n - kept + 1L;
-            versions = trimmed;
+            versions = copy(array, kept, n - kept + 1);
         }
         return true;
     }
@@ -167,10 +211,10 @@ public final class KeyHistory {
 
     /**
      * A callback for each version that compaction drops. Receives the version's main and sub revision, packed into one
-     * number.
+     * number, and its bytes.
      */
     @FunctionalInterface
-    public interface LongSink {
-        void accept(long packed);
+    interface VersionSink {
+        void accept(long packed, int bytes);
     }
 }

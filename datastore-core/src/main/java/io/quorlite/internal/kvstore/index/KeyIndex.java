@@ -5,8 +5,10 @@ import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,11 @@ public final class KeyIndex {
     private @Nullable Bytes foundKey;
 
     private @Nullable KeyHistory foundHistory;
+    private @Nullable SpaceCounter foundSpace; // of the chunk of foundKey
+
+    /** The prefixes whose space is kept up to date with each change; see {@link #track}. */
+    private volatile PrefixTable<SpaceCounter> tracked =
+            new PrefixTable<>(List.of(), prefix -> new SpaceCounter(SpaceUsage.NONE));
 
     /**
      * The heap bytes that this index takes, as estimated by {@link IndexSize}. Only the writer thread changes the
@@ -44,11 +51,7 @@ public final class KeyIndex {
     KeyIndex(List<KeyChunk> chunks) {
         directory = ChunkDirectory.of(chunks);
         for (KeyChunk chunk : chunks) {
-            long versions = 0;
-            for (KeyHistory history : chunk.histories()) {
-                versions += history.size();
-            }
-            grow(keyBytes(chunk) + IndexSize.of(0, 0, versions));
+            grow(keyBytes(chunk) + IndexSize.of(0, 0, chunk.space().get().versions()));
         }
     }
 
@@ -70,7 +73,7 @@ public final class KeyIndex {
 
     /**
      * Removes all entries to free their memory. Called after a new index has replaced this one, because old readers may
-     * keep this object reachable.
+     * keep this object reachable. The tracked prefixes keep their last values.
      */
     public void clear() {
         foundKey = null;
@@ -90,64 +93,52 @@ public final class KeyIndex {
      * @param packed the version's main and sub revision, packed into one number; must be greater than all earlier
      *     revisions
      */
-    public KeyHistory append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
-        grow(IndexSize.of(0, 0, 1));
+    public KeyHistory append(
+            Bytes key, long packed, boolean tombstone, long createRevision, long version, int valueLength) {
+        int bytes = SpaceUsage.bytesOf(key.length(), valueLength);
         KeyHistory found = found(key);
-        if (found != null && !tombstone && found.newest() > 0) {
+        if (found != null && foundSpace != null && !tombstone && found.newest() > 0) {
             // The key exists and is not being deleted, so its chunk does not change.
-            found.append(packed, false, createRevision, version);
+            found.append(packed, false, createRevision, version, bytes);
+            account(foundSpace, key, 0, 1, bytes);
             return found;
         }
         ChunkDirectory chunks = directory;
         int number = chunkOf(chunks, key);
-        int at = chunks.get(number).search(key);
-        return at < 0
-                ? appendNew(chunks, number, -at - 1, key, packed, tombstone, createRevision, version)
-                : append(chunks, number, at, packed, tombstone, createRevision, version);
-    }
-
-    private KeyHistory appendNew(
-            ChunkDirectory chunks,
-            int number,
-            int at,
-            Bytes key,
-            long packed,
-            boolean tombstone,
-            long createRevision,
-            long version) {
-        // Add the first version before inserting the KeyHistory into the index, so that no reader finds an empty one.
-        KeyHistory created = new KeyHistory();
-        grow(IndexSize.of(1, key.length(), 0));
-        created.append(packed, tombstone, createRevision, version);
-        insert(chunks, number, at, key, created, !tombstone, packed);
-        return created;
-    }
-
-    private static KeyHistory append(
-            ChunkDirectory chunks,
-            int number,
-            int at,
-            long packed,
-            boolean tombstone,
-            long createRevision,
-            long version) {
         KeyChunk chunk = chunks.get(number);
-        KeyHistory history = chunk.histories()[at];
-        boolean existed = history.newest() > 0;
-        history.append(packed, tombstone, createRevision, version);
-        if (existed == tombstone) {
+        int at = chunk.search(key);
+        KeyHistory history = at < 0 ? new KeyHistory() : chunk.histories()[at];
+        boolean existed = at >= 0 && history.newest() > 0;
+        // Add the first version before inserting the KeyHistory into the index, so that no reader finds an empty one.
+        history.append(packed, tombstone, createRevision, version, bytes);
+        if (at < 0) {
+            grow(IndexSize.of(1, key.length(), 0));
+            chunk = insert(chunks, number, -at - 1, key, history, !tombstone, packed);
+        } else if (existed == tombstone) {
             chunks.set(number, chunk.changed(!tombstone, packed));
         }
+        account(chunk.space(), key, (tombstone ? 0 : 1) - (existed ? 1 : 0), 1, bytes);
         return history;
     }
 
-    private void insert(
+    /** Adds a change of {@code key} to the heap estimate, to the space of its chunk and to its tracked prefixes. */
+    private void account(SpaceCounter chunk, Bytes key, int keys, int versions, int bytes) {
+        grow(IndexSize.of(0, 0, versions));
+        chunk.add(keys, versions, bytes);
+        for (PrefixTable.Match<SpaceCounter> match = tracked.longest(key); match != null; match = match.outer()) {
+            match.value().add(keys, versions, bytes);
+        }
+    }
+
+    /** Inserts a new key, and returns the chunk that has the key. That chunk's space does not include the key yet. */
+    private KeyChunk insert(
             ChunkDirectory chunks, int number, int at, Bytes key, KeyHistory history, boolean exists, long packed) {
         KeyChunk chunk = chunks.get(number);
         if (!chunk.isFull()) {
             chunks.set(number, chunk.with(at, key, history, exists, packed));
-            return;
+            return chunks.get(number);
         }
+        foundKey = null; // its chunk may be the one that is split
         // Split the full chunk in half. If the key is greater than all others, start a new chunk instead, so that keys
         // added in ascending order produce full chunks.
         int half = number == chunks.length() - 1 && at == chunk.size() ? chunk.size() : chunk.size() / 2;
@@ -159,14 +150,18 @@ public final class KeyIndex {
             high = high.with(at - half, key, history, exists, packed);
         }
         directory = chunks.replacing(number, number + 1, List.of(low, high));
+        return at < half ? low : high;
     }
 
     /** Returns the metadata of the key's newest version, or null if the key does not exist. Writer thread only. */
     public @Nullable KeyState latest(Bytes key) {
         KeyHistory history = found(key);
         if (history == null) {
-            history = history(key);
+            ChunkDirectory chunks = directory;
+            KeyChunk chunk = chunks.get(chunkOf(chunks, key));
+            history = chunk.history(key);
             foundKey = key;
+            foundSpace = chunk.space();
             foundHistory = history;
         }
         return history == null ? null : history.latest();
@@ -247,6 +242,74 @@ public final class KeyIndex {
     }
 
     /**
+     * Returns the space of the keys in {@code range}, including versions that are not visible yet. Visits single keys
+     * only in the first and the last chunk.
+     */
+    public SpaceUsage space(KeyRange range) {
+        SpaceCounter sum = new SpaceCounter(SpaceUsage.NONE);
+        visitChunks(range, (chunk, begin, end) -> {
+            SpaceUsage part = chunk.spaceOf(begin, end);
+            sum.add(part.keys(), part.versions(), part.bytes());
+        });
+        return sum.get();
+    }
+
+    /**
+     * Returns the space of the {@code groupsMax} largest groups of the keys in {@code range}. The result is exact if
+     * each group consists of adjacent keys, or if there are at most twice as many groups. Otherwise a part of a group
+     * may be counted in the rest.
+     */
+    public <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax) {
+        LargestGroups<G> groups = new LargestGroups<>(groupsMax);
+        visitChunks(range, (chunk, begin, end) -> {
+            Bytes[] keys = chunk.keys();
+            if (grouping.isUniform(keys[begin], keys[end - 1])) {
+                groups.add(grouping.groupOf(keys[begin]), chunk.spaceOf(begin, end));
+                return;
+            }
+            for (int at = begin; at < end; at++) {
+                groups.add(grouping.groupOf(keys[at]), chunk.histories()[at].space());
+            }
+        });
+        return groups.result();
+    }
+
+    /** Visits each chunk that has keys in {@code range}, with their positions. */
+    private void visitChunks(KeyRange range, ChunkVisitor visitor) {
+        ChunkDirectory chunks = directory;
+        int first = chunkOf(chunks, range.from());
+        Bytes to = range.to();
+        int last = to == null ? chunks.length() - 1 : chunkOf(chunks, to);
+        // Stop after clear(), so that a slow visitor does not keep a replaced index in the heap.
+        for (int i = first; i <= last && heapBytes.get() > 0; i++) {
+            KeyChunk chunk = chunks.get(i);
+            int begin = i == first ? chunk.ceiling(range.from()) : 0;
+            int end = i == last && to != null ? chunk.ceiling(to) : chunk.size();
+            if (begin < end) {
+                visitor.visit(chunk, begin, end);
+            }
+        }
+    }
+
+    /**
+     * Sets the prefixes for which {@link #trackedSpace} takes constant time. Each new prefix costs one call of
+     * {@link #space}. Writer thread only.
+     */
+    public void track(Collection<Bytes> prefixes) {
+        PrefixTable<SpaceCounter> before = tracked;
+        tracked = new PrefixTable<>(prefixes, prefix -> {
+            SpaceCounter known = before.get(prefix);
+            return known != null ? known : new SpaceCounter(space(KeyRange.prefix(prefix)));
+        });
+    }
+
+    /** Returns the space of the keys that start with {@code prefix}; in constant time if the prefix is tracked. */
+    public SpaceUsage trackedSpace(Bytes prefix) {
+        SpaceCounter counter = tracked.get(prefix);
+        return counter != null ? counter.get() : space(KeyRange.prefix(prefix));
+    }
+
+    /**
      * Visits the keys in {@code range} in key order, until the visitor returns false. Includes the keys that exist at
      * the revision {@code limit} (main and sub revision, packed into one number).
      */
@@ -281,7 +344,7 @@ public final class KeyIndex {
      * @param dropped receives each dropped version's main and sub revision, packed into one number
      * @return the key at which this call stopped, or null if it reached the end
      */
-    public @Nullable Bytes compact(@Nullable Bytes after, int keysMax, long compacted, KeyHistory.LongSink dropped) {
+    public @Nullable Bytes compact(@Nullable Bytes after, int keysMax, long compacted, LongConsumer dropped) {
         foundKey = null; // the cached key may be removed
         foundHistory = null;
         ChunkDirectory chunks = directory;
@@ -293,8 +356,8 @@ public final class KeyIndex {
         Bytes stopped = null;
         for (; number < chunks.length() && visited < keysMax; number++) {
             KeyChunk chunk = chunks.get(number);
-            KeyChunk rest = chunk.compacted(compacted, packed -> {
-                grow(-IndexSize.of(0, 0, 1));
+            KeyChunk rest = chunk.compacted(compacted, (key, packed, bytes) -> {
+                account(chunk.space(), key, 0, -1, -bytes);
                 dropped.accept(packed);
             });
             if (rest != chunk) {
@@ -359,6 +422,10 @@ public final class KeyIndex {
         KeyChunk chunk = chunks.get(number);
         boolean reachesBeyond = chunk.size() > 0 && chunk.keys()[chunk.size() - 1].compareTo(key) > 0;
         return reachesBeyond ? number : number + 1;
+    }
+
+    private interface ChunkVisitor {
+        void visit(KeyChunk chunk, int begin, int end);
     }
 
     /** Receives the keys that exist at the scanned revision. */

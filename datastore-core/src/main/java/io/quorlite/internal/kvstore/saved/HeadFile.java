@@ -15,18 +15,19 @@ import java.util.Arrays;
  *
  * <p>A block begins with the packed revision of its last head. A head consists of its revision, the length of the
  * prefix that its key shares with the previous key, the rest of the key, the version, the distance to the create
- * revision, the lease, and the value's half of the row's checksum. The other half is computed from the decoded head, so
- * the sum of the checksums verifies every field.
+ * revision, the lease, the value's length, and the value's half of the row's checksum. The other half is computed from
+ * the decoded head, so the sum of the checksums verifies every field but the length. That sum ties the head to the
+ * value, and the block's checksum protects the length.
  */
 final class HeadFile implements Closeable {
-    /** "QLH1" in ASCII. */
-    private static final int FORMAT = 0x514c4831;
+    /** "QLH2" in ASCII. */
+    private static final int FORMAT = 0x514c4832;
 
     /** The number of heads that are buffered before they are written. After a crash, startup reads their rows. */
     static final int BLOCK_HEADS_MAX = 256;
 
     private static final int BLOCK_BYTES = 16 << 10;
-    private static final int HEAD_BYTES_MAX = 7 * Varints.BYTES_MAX + Integer.BYTES; // without the key
+    private static final int HEAD_BYTES_MAX = 8 * Varints.BYTES_MAX + Integer.BYTES; // without the key
 
     private final BlockFile file;
     private final Checksum checksums = new Checksum();
@@ -40,7 +41,7 @@ final class HeadFile implements Closeable {
     }
 
     /** Appends a head, whose packed revision must be above that of all earlier heads. */
-    void append(long packed, Bytes key, long createRevision, long version, long lease, long checksum)
+    void append(long packed, Bytes key, long createRevision, long version, long lease, int valueLength, long checksum)
             throws IOException {
         byte[] array = key.unsafeArray();
         if (buffer.remaining() < HEAD_BYTES_MAX + array.length) {
@@ -59,6 +60,7 @@ final class HeadFile implements Closeable {
         Varints.put(buffer, version);
         Varints.put(buffer, Revision.mainOf(packed) - createRevision);
         Varints.put(buffer, lease);
+        Varints.put(buffer, valueLength);
         buffer.putInt((int) checksum);
         previousPacked = packed;
         previousKey = array;
@@ -102,8 +104,9 @@ final class HeadFile implements Closeable {
             long version = Varints.get(block);
             long createRevision = Revision.mainOf(packed) - Varints.get(block);
             long lease = Varints.get(block);
+            int valueLength = (int) Varints.get(block);
             long checksum = checksums.ofRow(packed, key, createRevision, version, lease, block.getInt());
-            visitor.head(packed, key, createRevision, version, lease, checksum);
+            visitor.head(packed, key, createRevision, version, lease, valueLength, checksum);
         }
         return BlockFile.after(offset, block);
     }

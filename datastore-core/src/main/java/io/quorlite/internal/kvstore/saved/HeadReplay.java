@@ -24,7 +24,8 @@ final class HeadReplay implements HeadScan.Visitor {
     }
 
     @Override
-    public void head(long packed, Bytes key, long createRevision, long version, long lease, long checksum) {
+    public void head(
+            long packed, Bytes key, long createRevision, long version, long lease, int valueLength, long checksum) {
         if (heads++ == 0) {
             HeadScan.visit(connection, Long.MIN_VALUE, packed - 1, rows);
         }
@@ -33,7 +34,7 @@ final class HeadReplay implements HeadScan.Visitor {
             nextDeleted++;
         }
         if (nextDeleted == deleted.length || deleted[nextDeleted] != packed) {
-            rows.head(packed, key, createRevision, version, lease, checksum);
+            rows.head(packed, key, createRevision, version, lease, valueLength, checksum);
         }
     }
 

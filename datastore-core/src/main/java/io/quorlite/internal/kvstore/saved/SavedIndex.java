@@ -87,10 +87,14 @@ public final class SavedIndex {
                 throw new UncheckedIOException(e);
             }
         }
-        HeadScan.visit(connection, next, Long.MAX_VALUE, (packed, key, createRevision, version, lease, checksum) -> {
-            rows.head(packed, key, createRevision, version, lease, checksum);
-            scanned(databaseBytes, packed, key, createRevision, version, lease, checksum);
-        });
+        HeadScan.visit(
+                connection,
+                next,
+                Long.MAX_VALUE,
+                (packed, key, createRevision, version, lease, valueLength, checksum) -> {
+                    rows.head(packed, key, createRevision, version, lease, valueLength, checksum);
+                    scanned(databaseBytes, packed, key, createRevision, version, lease, valueLength, checksum);
+                });
     }
 
     /** Returns the lowest packed revision that the saved index does not cover. */
@@ -115,9 +119,16 @@ public final class SavedIndex {
      * saved index is given up before it fills the disk.
      */
     public void scanned(
-            long databaseBytes, long packed, Bytes key, long createRevision, long version, long lease, long checksum) {
+            long databaseBytes,
+            long packed,
+            Bytes key,
+            long createRevision,
+            long version,
+            long lease,
+            int valueLength,
+            long checksum) {
         long before = heads == null ? 0 : heads.length();
-        written(databaseBytes, packed, key, createRevision, version, lease, checksum);
+        written(databaseBytes, packed, key, createRevision, version, lease, valueLength, checksum);
         if (heads != null && heads.length() != before) {
             try {
                 requireFreeSpace();
@@ -133,7 +144,14 @@ public final class SavedIndex {
      * @param databaseBytes the database's bytes in use
      */
     public void written(
-            long databaseBytes, long packed, Bytes key, long createRevision, long version, long lease, long checksum) {
+            long databaseBytes,
+            long packed,
+            Bytes key,
+            long createRevision,
+            long version,
+            long lease,
+            int valueLength,
+            long checksum) {
         try {
             if (heads == null) {
                 if (failed || databaseBytes < databaseBytesMin) {
@@ -142,7 +160,7 @@ public final class SavedIndex {
                 heads = new HeadFile(path(HEADS));
                 deletions = new DeletionFile(path(DELETIONS));
             }
-            heads.append(packed, key, createRevision, version, lease, checksum);
+            heads.append(packed, key, createRevision, version, lease, valueLength, checksum);
             headCount++;
         } catch (IOException e) {
             fail(e);
@@ -209,16 +227,17 @@ public final class SavedIndex {
 
     private void copyBlock(HeadFile from, HeadFile to, KeyIndex index) throws IOException {
         long offset = rewrittenOffset;
-        rewrittenOffset = from.visit(offset, Long.MAX_VALUE, (packed, key, createRevision, version, lease, sum) -> {
-            if (Math.abs(index.floor(key, packed)) == packed) {
-                try {
-                    to.append(packed, key, createRevision, version, lease, sum);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-                rewrittenCount++;
-            }
-        });
+        rewrittenOffset =
+                from.visit(offset, Long.MAX_VALUE, (packed, key, createRevision, version, lease, valueLength, sum) -> {
+                    if (Math.abs(index.floor(key, packed)) == packed) {
+                        try {
+                            to.append(packed, key, createRevision, version, lease, valueLength, sum);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                        rewrittenCount++;
+                    }
+                });
         if (rewrittenOffset == offset && offset != from.length()) {
             throw new IOException("the block at offset " + offset + " is corrupt");
         }

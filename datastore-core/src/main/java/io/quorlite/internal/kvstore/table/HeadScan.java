@@ -18,8 +18,9 @@ import org.sqlite.core.DB;
  * through the driver's low-level SQLite interface, because JDBC would allocate an object per column. Single use.
  */
 public final class HeadScan {
-    private static final String QUERY = "SELECT revision, key, create_revision, version, lease, checksum FROM history"
-            + " WHERE revision BETWEEN %d AND %d ORDER BY revision";
+    // SQLite takes the length of a blob from the row's header, and does not read the value's overflow pages for it.
+    private static final String QUERY = "SELECT revision, key, create_revision, version, lease, checksum, length(value)"
+            + " FROM history WHERE revision BETWEEN %d AND %d ORDER BY revision";
 
     private final Checksum checksum = new Checksum();
     private final Visitor visitor;
@@ -75,12 +76,13 @@ public final class HeadScan {
         if (!checksum.headMatches(stored, packed, key, createRevision, version, lease)) {
             throw HistoryRow.failed(packed);
         }
-        visitor.head(packed, key, createRevision, version, lease, stored);
+        visitor.head(packed, key, createRevision, version, lease, database.column_int(statement, 6), stored);
     }
 
     /** Receives the columns of each row, in revision order. */
     @FunctionalInterface
     public interface Visitor {
-        void head(long packed, Bytes key, long createRevision, long version, long lease, long checksum);
+        void head(
+                long packed, Bytes key, long createRevision, long version, long lease, int valueLength, long checksum);
     }
 }

@@ -97,8 +97,21 @@ public final class SqliteKeySpace implements KeySpace {
         insert(packed, kv, checksum);
         writer.added(checksum, kv.key().length() + kv.value().length());
         unsaved.add(packed, kv);
-        appended.head(packed, kv.key(), kv.createRevision(), kv.version(), kv.lease(), checksum);
-        KeyHistory history = index.append(kv.key(), packed, kv.isTombstone(), kv.createRevision(), kv.version());
+        appended.head(
+                packed,
+                kv.key(),
+                kv.createRevision(),
+                kv.version(),
+                kv.lease(),
+                kv.value().length(),
+                checksum);
+        KeyHistory history = index.append(
+                kv.key(),
+                packed,
+                kv.isTombstone(),
+                kv.createRevision(),
+                kv.version(),
+                kv.value().length());
         if (!kv.isTombstone()) {
             cache.put(history, packed, kv);
         }

@@ -13,11 +13,17 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyIndexTest {
+    private static final List<Bytes> PREFIXES = Stream.of(
+                    "k000", "k0001", "k00012", "k0003", "k001", "k", "k000007", "l")
+            .map(Bytes::utf8)
+            .toList();
+
     private final KeyIndex index = new IndexBuilder().build();
     // per key: packed revision to liveness
     private final TreeMap<Bytes, TreeMap<Long, Boolean>> model = new TreeMap<>();
@@ -58,7 +64,85 @@ class KeyIndexTest {
                 compact(compacted, 1 + random.nextInt(500));
             }
             assertSameAsModel(random, compacted);
+            List<Bytes> prefixes = PREFIXES.subList(0, 1 + random.nextInt(PREFIXES.size()));
+            PREFIXES.forEach(
+                    prefix -> assertThat(index.trackedSpace(prefix)).isEqualTo(expectedSpace(KeyRange.prefix(prefix))));
+            index.track(prefixes);
         }
+    }
+
+    @Test
+    void countsMoreThanFourGibibytesOfHistoryOfOneKey() {
+        for (int i = 0; i < 6_000; i++) {
+            write(key(1), true);
+        }
+        assertThat(index.space(KeyRange.all()).bytes()).isGreaterThan(1L << 32);
+        assertSameAsModel(new Random(1), 0);
+
+        compact(1_000, 100);
+        write(key(0), true);
+
+        assertThat(index.space(KeyRange.single(key(1)))).isEqualTo(expectedSpace(KeyRange.single(key(1))));
+    }
+
+    @Test
+    void countsAWriteInTheRightChunkIfTheChunkWasSplitAfterTheKeysLookup() {
+        for (int i = 0; i < KeyChunk.KEYS_MAX; i++) {
+            write(key(2 * i), true);
+        }
+        main += 3 - main % 3; // the next two writes look nothing up
+        var unused = index.latest(key(200));
+
+        write(key(1), true);
+        write(key(200), true);
+
+        assertSameAsModel(new Random(1), 0);
+    }
+
+    @Test
+    void keepsTheLargestGroupsAndAddsUpTheRest() {
+        for (int i = 0; i < 2_000; i++) {
+            write(key(i), true);
+        }
+        for (int i = 0; i < 300; i++) {
+            write(key(i % 3 == 0 ? 1_234 : 17), true);
+        }
+
+        GroupedSpace<String> space =
+                index.spaceByGroup(KeyRange.all(), key -> key.toString().substring(0, 6), 2);
+
+        assertThat(space.groups())
+                .containsExactly(
+                        Map.entry("k00001", expectedSpace(KeyRange.prefix(Bytes.utf8("k00001")))),
+                        Map.entry("k00123", expectedSpace(KeyRange.prefix(Bytes.utf8("k00123")))));
+        assertThat(space.groups().values().stream().reduce(space.rest(), SpaceUsage::plus))
+                .isEqualTo(expectedSpace(KeyRange.all()));
+    }
+
+    @Test
+    void doesNotVisitTheKeysOfAChunkThatIsInOneGroup() {
+        for (int i = 0; i < 2_000; i++) {
+            write(key(i), true);
+        }
+        List<Bytes> visited = new ArrayList<>();
+        KeyGrouping<String> thousands = new KeyGrouping<>() {
+            @Override
+            public String groupOf(Bytes key) {
+                visited.add(key);
+                return key.toString().substring(0, 4);
+            }
+
+            @Override
+            public boolean isUniform(Bytes first, Bytes last) {
+                return first.at(3) == last.at(3);
+            }
+        };
+
+        assertThat(index.spaceByGroup(KeyRange.fromKey(key(5)), thousands, 10).groups())
+                .containsOnly(
+                        Map.entry("k000", expectedSpace(KeyRange.between(key(5), key(1_000)))),
+                        Map.entry("k001", expectedSpace(KeyRange.fromKey(key(1_000)))));
+        assertThat(visited).hasSizeLessThan(2 * KeyChunk.KEYS_MAX);
     }
 
     @Test
@@ -113,7 +197,7 @@ class KeyIndexTest {
         reader.start();
         for (int i = 0; i < 20_000; i++) {
             long packed = Revision.pack(2 + i, 0);
-            index.append(key((int) (i * 7919L % 20_000)), packed, false, 2 + i, 1);
+            index.append(key((int) (i * 7919L % 20_000)), packed, false, 2 + i, 1, 0);
             visible.set(packed);
         }
         done.set(true);
@@ -133,7 +217,10 @@ class KeyIndexTest {
 
     private void write(Bytes key, boolean alive) {
         long packed = Revision.pack(++main, 0);
-        index.append(key, packed, !alive, alive ? main : 0, alive ? 1 : 0);
+        if (main % 3 == 0) {
+            var unused = index.latest(key); // as a transaction does; the index then caches the key's position
+        }
+        index.append(key, packed, !alive, alive ? main : 0, alive ? 1 : 0, valueLength(packed, alive));
         model.computeIfAbsent(key, k -> new TreeMap<>()).put(packed, alive);
     }
 
@@ -168,7 +255,26 @@ class KeyIndexTest {
             index.scan(range, limit, (key, packed, history) -> scanned.add(key));
             assertThat(scanned).isEqualTo(expected(range, limit));
             assertThat(index.count(range, limit)).isEqualTo(scanned.size());
+            assertThat(index.space(range)).isEqualTo(expectedSpace(range));
         }
+    }
+
+    private static int valueLength(long packed, boolean alive) {
+        return alive ? (int) (Revision.mainOf(packed) * 7919 % 2_000_000) : 0;
+    }
+
+    private SpaceUsage expectedSpace(KeyRange range) {
+        long versions = 0;
+        long bytes = 0;
+        for (Map.Entry<Bytes, TreeMap<Long, Boolean>> key : model.entrySet()) {
+            if (range.contains(key.getKey())) {
+                for (Map.Entry<Long, Boolean> version : key.getValue().entrySet()) {
+                    versions++;
+                    bytes += 64 + key.getKey().length() + valueLength(version.getKey(), version.getValue());
+                }
+            }
+        }
+        return new SpaceUsage(expected(range, Long.MAX_VALUE).size(), versions, bytes);
     }
 
     private List<Bytes> expected(KeyRange range, long limit) {

@@ -1,0 +1,11 @@
+package io.quorlite.internal.kvstore.index;
+
+import java.util.Map;
+
+/**
+ * The space of the largest groups of keys.
+ *
+ * @param groups ordered by bytes, largest first
+ * @param rest the sum of all other groups
+ */
+public record GroupedSpace<G>(Map<G, SpaceUsage> groups, SpaceUsage rest) {}
