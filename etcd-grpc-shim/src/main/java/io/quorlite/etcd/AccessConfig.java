@@ -2,11 +2,9 @@ package io.quorlite.etcd;
 
 import io.quorlite.auth.Caller;
 import io.quorlite.etcd.internal.auth.Passwords;
+import io.quorlite.server.internal.flow.ClientName;
 import java.security.cert.X509Certificate;
 import java.util.function.Function;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 
 /**
  * The authentication settings of an {@link EtcdServer}, which apply while authentication is enabled. A client
@@ -40,16 +38,8 @@ public record AccessConfig(
      * CN.
      */
     public static Caller commonName(X509Certificate certificate) {
-        try {
-            return new LdapName(certificate.getSubjectX500Principal().getName())
-                    .getRdns().stream()
-                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
-                            .map(Rdn::getValue)
-                            .map(name -> (Caller) new Caller.User(String.valueOf(name), Long.MAX_VALUE))
-                            .findFirst()
-                            .orElse(Caller.NOBODY);
-        } catch (InvalidNameException e) {
-            return Caller.NOBODY;
-        }
+        return ClientName.commonName(certificate)
+                .<Caller>map(name -> new Caller.User(name, Long.MAX_VALUE))
+                .orElse(Caller.NOBODY);
     }
 }

@@ -3,6 +3,7 @@ package io.quorlite.etcd;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.etcd.internal.EtcdServices;
 import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
@@ -92,6 +93,16 @@ public final class EtcdServer implements AutoCloseable {
     /** Returns the counters of client calls that the metrics endpoint reports. */
     public CallCounts calls() {
         return calls;
+    }
+
+    /**
+     * Returns the usage counters and the slow request log, for Quorlite's own node agent. This method is not API,
+     * because it returns an internal type.
+     *
+     * @hidden
+     */
+    public RequestUsage usage() {
+        return services.usage();
     }
 
     /** Returns the resource limits that all clients share. */

@@ -202,6 +202,7 @@ public final class StoreReplica implements Replica, LiveSnapshots {
             ApplyBatch batch =
                     new ApplyBatch(fresh, proposer::isOwn, hub, metrics, integrity.trail(), heap.resultBytes());
             long begunNanos = System.nanoTime();
+            proposer.applying(begunNanos);
             state.write(batch);
             metrics.batchTook(System.nanoTime() - begunNanos);
             batch.nonWriteOutcomes().forEach(this::updateVolatileState);

@@ -30,6 +30,7 @@ import io.quorlite.etcd.internal.service.LockService;
 import io.quorlite.etcd.internal.service.MaintenanceService;
 import io.quorlite.etcd.internal.service.RequestLimits;
 import io.quorlite.etcd.internal.service.WatchService;
+import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.server.internal.grpc.ReplicationView;
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  * endpoints, and the mapping of exceptions to gRPC statuses.
  */
 public final class EtcdServices implements ServiceFamily {
+    private final RequestUsage usage = new RequestUsage(System::nanoTime);
     private final WatchService watches;
     private final MaintenanceService maintenance;
     private final LockService locks;
@@ -89,7 +91,7 @@ public final class EtcdServices implements ServiceFamily {
         this.maintenance = new MaintenanceService(store, authInterceptor, mapper, config);
         this.locks = new LockService(authInterceptor, mapper);
         this.elections = new ElectionService(authInterceptor, mapper);
-        this.sql = new SqlServices(store, authInterceptor, tokens);
+        this.sql = new SqlServices(store, authInterceptor, tokens, usage);
         RequestMetrics requests = new RequestMetrics();
         this.services = Stream.<BindableService>of(
                         new LazyService(
@@ -108,7 +110,7 @@ public final class EtcdServices implements ServiceFamily {
                         new LazyService("grpc.reflection.v1alpha.ServerReflection", legacyReflection()))
                 .map(service -> service.equals(sql.grpc())
                         ? authInterceptor.wrap(service)
-                        : requests.wrap(authInterceptor.wrap(service)))
+                        : requests.wrap(usage.wrap(authInterceptor.wrap(service), this::waits)))
                 .toList();
         Probes health = new Probes(new StoreProbes(store), config.version(), config.clusterVersion());
         EtcdMetrics metrics = new EtcdMetrics(
@@ -169,6 +171,10 @@ public final class EtcdServices implements ServiceFamily {
         elections.stop();
         sql.stop();
         auth.stop();
+    }
+
+    public RequestUsage usage() {
+        return usage;
     }
 
     /** Returns the size in bytes of the events that are queued for watch clients. */

@@ -8,6 +8,7 @@ import io.quorlite.etcd.internal.auth.HranaAuthenticator;
 import io.quorlite.etcd.internal.auth.UserSqlPermissions;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.internal.metrics.HranaMetrics;
+import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.jdbc.session.internal.remote.HostLimits;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import io.quorlite.server.internal.flow.CallOrigin;
@@ -25,11 +26,13 @@ final class SqlServices {
     private final Datastore store;
     private final AuthInterceptor auth;
     private final CallerTokens tokens;
+    private final RequestUsage usage;
     private final SessionHost host;
     private final SessionService sessions;
     private volatile @Nullable Hrana hrana;
 
-    SqlServices(Datastore store, AuthInterceptor auth, CallerTokens tokens) {
+    SqlServices(Datastore store, AuthInterceptor auth, CallerTokens tokens, RequestUsage usage) {
+        this.usage = usage;
         this.store = store;
         this.auth = auth;
         this.tokens = tokens;
@@ -38,6 +41,7 @@ final class SqlServices {
                 host,
                 () -> store.recentReplication().isLeader(),
                 () -> new UserSqlPermissions(auth.store()),
+                origin -> usage.sqlOf(origin.client(), auth.store().caller()),
                 StatusMapper::of);
     }
 
@@ -60,7 +64,7 @@ final class SqlServices {
             loaded = new Hrana(
                     new HranaService(
                             host, metrics, () -> store.recentReplication().isLeader()),
-                    new HranaAuthenticator(store, auth, tokens),
+                    new HranaAuthenticator(store, auth, tokens, usage),
                     metrics);
             hrana = loaded;
         }

@@ -2,6 +2,7 @@ package io.quorlite.internal.kv.proposal;
 
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.internal.support.RequestPhases;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -31,6 +32,7 @@ final class PendingCommands {
         final long deadlineNanos;
         final long graceNanos; // how long after the deadline a slow transfer of the command may continue
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
+        final RequestPhases phases = RequestPhases.current();
 
         @Nullable InFlightEntry entry; // null while queued
 

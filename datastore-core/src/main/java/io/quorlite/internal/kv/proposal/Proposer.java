@@ -11,6 +11,7 @@ import io.quorlite.internal.kv.proposal.PendingCommands.Pending;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.support.RequestLoop;
+import io.quorlite.internal.support.RequestPhases.Phase;
 import io.quorlite.replication.ProposalListener;
 import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationException;
@@ -83,6 +84,7 @@ public final class Proposer {
     private final Object lock = new Object();
     private final PendingCommands pending = new PendingCommands();
     private final BatchingPolicy batching = new BatchingPolicy();
+    private long applyBegunNanos; // used only by the apply thread
     private long lastSequence;
     private long judgedSequence; // lastSequence when the speed of commits was last queried
     private long appliedTerm;
@@ -150,6 +152,7 @@ public final class Proposer {
             RequestId id = new RequestId(origin, ++lastSequence);
             long graceNanos = ignoreBacklog ? TimeUnit.SECONDS.toNanos(bytes / SLOWEST_BYTES_PER_SECOND) : 0;
             added = new Pending(new Proposal(id, command), resend, bytes, operations, now + timeoutNanos, graceNanos);
+            added.phases.enter(Phase.QUEUE, now);
             pending.add(added);
         }
         sendAfterArrivedRequests();
@@ -177,6 +180,11 @@ public final class Proposer {
         return id.origin() == origin;
     }
 
+    /** Notes when the apply thread began the batch that it reports to {@link #applied} next. Only that thread calls it. */
+    public void applying(long begunNanos) {
+        applyBegunNanos = begunNanos;
+    }
+
     /**
      * Completes the commands of an entry that was applied and committed to the database. Call it for every entry in log
      * order, including empty ones.
@@ -191,10 +199,13 @@ public final class Proposer {
                 appliedTerm = term;
                 failEarlierTerms(completions);
             }
+            long now = proposals.isEmpty() ? 0 : nanoClock.getAsLong();
             for (int i = 0; i < proposals.size(); i++) {
                 RequestId id = proposals.get(i).id();
                 Pending done = isOwn(id) ? remove(id.sequence()) : null;
                 if (done != null) {
+                    done.phases.enter(Phase.APPLY, applyBegunNanos);
+                    done.phases.enter(Phase.RESPOND, now);
                     Outcome result = results.get(i);
                     completions.add(() -> done.result.complete(result));
                 }
@@ -413,7 +424,11 @@ public final class Proposer {
             }
             Entry entry = new Entry(pending.gather(ENTRY_OPERATIONS_MAX, ENTRY_BYTES_MAX));
             inFlight++;
-            batching.sent(entry.commands.size(), nanoClock.getAsLong());
+            long now = nanoClock.getAsLong();
+            batching.sent(entry.commands.size(), now);
+            for (Pending command : entry.commands) {
+                command.phases.enter(Phase.COMMIT, now);
+            }
             return entry;
         }
     }
@@ -503,6 +518,7 @@ public final class Proposer {
                 leaderless |= resend;
                 for (Pending command : returned) {
                     if (resend && command.resendable) {
+                        command.phases.enter(Phase.QUEUE);
                         pending.queue(command);
                     } else {
                         fail(command, ExceptionMapper.ofReplication(reason), completions);

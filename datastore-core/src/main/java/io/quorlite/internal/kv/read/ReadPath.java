@@ -18,6 +18,8 @@ import io.quorlite.internal.mvcc.ResultMemory;
 import io.quorlite.internal.mvcc.TxnEvaluator;
 import io.quorlite.internal.mvcc.TxnValidator;
 import io.quorlite.internal.support.RequestLoop;
+import io.quorlite.internal.support.RequestPhases;
+import io.quorlite.internal.support.RequestPhases.Phase;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.InvalidRequestException;
 import io.quorlite.mvcc.KeyRange;
@@ -222,24 +224,33 @@ public final class ReadPath {
     private <T> CompletableFuture<T> readSmall(
             ReadLevel level, @Nullable Bytes newestOf, Function<KeySpace, T> evaluation) {
         CompletableFuture<T> result = new CompletableFuture<>();
+        RequestPhases phases = RequestPhases.current();
         if (level == ReadLevel.LINEARIZABLE) {
+            phases.enter(Phase.READ_INDEX);
             Executor loop = RequestLoop.current();
             if (loop != null) {
-                loopBarriers.add(loop, result, () -> readHereOrQueue(newestOf, evaluation, result));
+                loopBarriers.add(loop, result, () -> readHereOrQueue(newestOf, evaluation, result, phases));
                 return result;
             }
             CompletableFuture<Void> barrier = barriers.pass();
             if (!barrier.isDone() || barrier.isCompletedExceptionally()) {
-                after(barrier, result, () -> small.add(newestOf, evaluation, result));
+                after(barrier, result, () -> {
+                    phases.enter(Phase.READ);
+                    small.add(newestOf, evaluation, result);
+                });
                 return result;
             }
         }
-        readHereOrQueue(newestOf, evaluation, result);
+        readHereOrQueue(newestOf, evaluation, result, phases);
         return result;
     }
 
     private <T> void readHereOrQueue(
-            @Nullable Bytes newestOf, Function<KeySpace, T> evaluation, CompletableFuture<T> result) {
+            @Nullable Bytes newestOf,
+            Function<KeySpace, T> evaluation,
+            CompletableFuture<T> result,
+            RequestPhases phases) {
+        phases.enter(Phase.READ);
         outcomes.complete(result, () -> state.tryUse(store -> store.readInMemory(evaluation)));
         if (!result.isDone()) {
             small.add(newestOf, evaluation, result);
@@ -252,10 +263,12 @@ public final class ReadPath {
      */
     private <T> CompletableFuture<T> read(ReadLevel level, Supplier<Executor> pool, Supplier<T> read) {
         CompletableFuture<T> result = new CompletableFuture<>();
+        RequestPhases phases = RequestPhases.current();
         if (level == ReadLevel.LINEARIZABLE) {
-            after(barriers.pass(), result, () -> run(pool.get(), result, read));
+            phases.enter(Phase.READ_INDEX);
+            after(barriers.pass(), result, () -> run(pool.get(), result, read, phases));
         } else {
-            run(pool.get(), result, read);
+            run(pool.get(), result, read, phases);
         }
         return result;
     }
@@ -270,9 +283,13 @@ public final class ReadPath {
         });
     }
 
-    private <T> void run(Executor pool, CompletableFuture<T> result, Supplier<T> read) {
+    private <T> void run(Executor pool, CompletableFuture<T> result, Supplier<T> read, RequestPhases phases) {
+        phases.enter(Phase.QUEUE);
         try {
-            pool.execute(() -> outcomes.complete(result, read));
+            pool.execute(() -> {
+                phases.enter(Phase.READ);
+                outcomes.complete(result, read);
+            });
         } catch (RejectedExecutionException e) {
             result.completeExceptionally(ReadOutcomes.overloaded());
         }

@@ -18,6 +18,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.StoreClient;
 import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.internal.codec.StatusMapper;
+import io.quorlite.etcd.internal.usage.UsageCall;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
 import io.quorlite.watch.WatchSink;
@@ -134,6 +135,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 
     private <Q, R> ServerCall.Listener<Q> begin(
             CallRules rule, Caller caller, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        UsageCall.identify(call, caller);
         StoreClient client = store.client(caller);
         try {
             rule.require(client.rights());

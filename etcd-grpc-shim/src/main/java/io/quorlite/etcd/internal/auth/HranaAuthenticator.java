@@ -2,6 +2,7 @@ package io.quorlite.etcd.internal.auth;
 
 import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.hrana.HranaCaller;
 import io.quorlite.server.internal.sql.SqlPermissions;
@@ -15,8 +16,10 @@ public final class HranaAuthenticator {
     private final AuthInterceptor connections;
     private final CallerTokens logins;
     private final SqlTokenRecords tokens;
+    private final RequestUsage usage;
 
-    public HranaAuthenticator(Datastore store, AuthInterceptor connections, CallerTokens logins) {
+    public HranaAuthenticator(Datastore store, AuthInterceptor connections, CallerTokens logins, RequestUsage usage) {
+        this.usage = usage;
         this.store = store;
         this.connections = connections;
         this.logins = logins;
@@ -36,31 +39,33 @@ public final class HranaAuthenticator {
                     Optional.of(new HranaCaller("monitoring", database -> SqlPermissions.Level.NONE)));
         }
         if (token.startsWith(SqlTokenRecords.SECRET_PREFIX)) {
-            return tokens.find(token).thenApply(found -> found.map(this::ofToken));
+            return tokens.find(token).thenApply(found -> found.map(valid -> ofToken(valid, origin)));
         }
         if (tokenRequired) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         if (!token.isEmpty()) {
-            return logins.find(token).thenApply(found -> found.map(this::ofUser));
+            return logins.find(token).thenApply(found -> found.map(user -> ofUser(user, origin)));
         }
         Caller caller = connections.callerOf(origin);
         boolean anonymous = caller.equals(Caller.NOBODY) && store.logins().areNeeded();
-        return CompletableFuture.completedFuture(anonymous ? Optional.empty() : Optional.of(ofUser(caller)));
+        return CompletableFuture.completedFuture(anonymous ? Optional.empty() : Optional.of(ofUser(caller, origin)));
     }
 
-    private HranaCaller ofToken(SqlToken token) {
+    private HranaCaller ofToken(SqlToken token, CallOrigin origin) {
         SqlPermissions.Level level = token.writable() ? SqlPermissions.Level.WRITE : SqlPermissions.Level.READ;
         return new HranaCaller(
                 "token " + token.id(),
                 database ->
-                        database.equals(token.database()) && tokens.isValid(token) ? level : SqlPermissions.Level.NONE);
+                        database.equals(token.database()) && tokens.isValid(token) ? level : SqlPermissions.Level.NONE,
+                usage.sqlOf(origin.client().withUser("token " + token.id()), Caller.NOBODY));
     }
 
-    private HranaCaller ofUser(Caller caller) {
+    private HranaCaller ofUser(Caller caller, CallOrigin origin) {
         String identity = caller instanceof Caller.User user
                 ? "user " + user.name()
                 : caller.equals(Caller.HOST) ? "host" : "anonymous";
-        return new HranaCaller(identity, new UserSqlPermissions(store.client(caller)));
+        return new HranaCaller(
+                identity, new UserSqlPermissions(store.client(caller)), usage.sqlOf(origin.client(), caller));
     }
 }

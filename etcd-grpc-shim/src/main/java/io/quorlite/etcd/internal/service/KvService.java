@@ -12,6 +12,7 @@ import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.internal.metrics.RequestMetrics;
+import io.quorlite.etcd.internal.usage.UsageCall;
 import io.quorlite.etcd.proto.rpc.CompactionRequest;
 import io.quorlite.etcd.proto.rpc.CompactionResponse;
 import io.quorlite.etcd.proto.rpc.DeleteRangeRequest;
@@ -22,6 +23,7 @@ import io.quorlite.etcd.proto.rpc.PutResponse;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.proto.rpc.TxnResponse;
+import io.quorlite.internal.support.RequestPhases;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
@@ -77,7 +79,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private void rangeInParts(RangeRequest request, StreamObserver<EncodedReply> client) {
         Op.Range range;
         try {
-            range = ProtoMapper.range(request);
+            range = UsageCall.describe(ProtoMapper.range(request));
         } catch (StatusRuntimeException refused) {
             client.onError(refused);
             return;
@@ -112,7 +114,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                 () -> authInterceptor
                         .store()
                         .range(
-                                ProtoMapper.range(request),
+                                UsageCall.describe(ProtoMapper.range(request)),
                                 ProtoMapper.level(request.getSerializable()),
                                 mapper::rangeEncoder),
                 reply -> reply);
@@ -123,7 +125,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         StatusMapper.REPLIES.send(
                 client,
                 () -> {
-                    Op.Put put = ProtoMapper.put(request);
+                    Op.Put put = UsageCall.describe(ProtoMapper.put(request));
                     limits.checkWrite(request);
                     return authInterceptor.store().put(put);
                 },
@@ -135,7 +137,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         StatusMapper.REPLIES.send(
                 client,
                 () -> {
-                    Op.DeleteRange delete = ProtoMapper.deleteRange(request);
+                    Op.DeleteRange delete = UsageCall.describe(ProtoMapper.deleteRange(request));
                     limits.checkWrite(request);
                     return authInterceptor.store().delete(delete);
                 },
@@ -144,17 +146,24 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
+        RequestPhases call = RequestPhases.current();
         StatusMapper.REPLIES.send(
                 client,
                 () -> {
                     Txn txn = ProtoMapper.txn(request);
+                    UsageCall.describe(new Op.Nested(txn));
                     if (!txn.isReadOnly()) {
                         limits.checkWrite(request);
                     }
                     return metrics.timeTxn(
                             txn.isReadOnly(), () -> authInterceptor.store().txn(txn, ProtoMapper.txnLevel(request)));
                 },
-                ProtoMapper.isReadOnly(request) ? this::replyToRead : mapper::reply);
+                ProtoMapper.isReadOnly(request)
+                        ? this::replyToRead
+                        : result -> {
+                            UsageCall.describe(call, result);
+                            return mapper.reply(result);
+                        });
     }
 
     /**

@@ -7,8 +7,10 @@ import io.quorlite.auth.AuthException;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.internal.codec.WatchEncoder;
+import io.quorlite.etcd.internal.usage.UsageCall;
 import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
 import io.quorlite.etcd.proto.rpc.WatchRequest;
+import io.quorlite.internal.support.RequestPhases;
 import io.quorlite.server.internal.flow.EncodedReply;
 import io.quorlite.watch.WatchMessage;
 import io.quorlite.watch.WatchSink;
@@ -44,6 +46,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private final Consumer<WatchCall> onEnd;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean requestDue;
+    private volatile RequestPhases usage = RequestPhases.NONE;
     /**
      * The store's stream, which handles this client's watch requests. {@link #start} sets it before the first request
      * is read. It is still null if the store calls {@link #fail} while the stream is being opened.
@@ -122,6 +125,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     }
 
     private void create(WatchStream stream, WatchCreateRequest request) {
+        usage = RequestPhases.current();
         synchronized (fragmented) {
             pendingCreates.add(request.getFragment());
         }
@@ -187,6 +191,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         List<EncodedReply> frames = encoder.encode(message, track(message));
         if (message instanceof WatchMessage.Events events) {
             memory.hold(events, frames);
+            UsageCall.countEvents(usage, events.events(), frames);
         }
         queue.offer(frames);
     }

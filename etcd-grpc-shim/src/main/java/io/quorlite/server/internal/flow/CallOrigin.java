@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param certificate the client's TLS certificate, or null without TLS
  * @param local whether the call came over a Unix socket for local tools, to which file permissions control access
  * @param monitoringOnly whether the connection may read only health checks and metrics
+ * @param client the names for usage counters and logs
  */
-public record CallOrigin(@Nullable X509Certificate certificate, boolean local, boolean monitoringOnly) {
+public record CallOrigin(
+        @Nullable X509Certificate certificate, boolean local, boolean monitoringOnly, ClientName client) {
     /**
      * The key of the gRPC call attribute that holds a call's {@link CallOrigin}. The server sets the attribute for its
      * own connections; code that dispatches calls from elsewhere must set it explicitly.
@@ -30,7 +32,7 @@ public record CallOrigin(@Nullable X509Certificate certificate, boolean local, b
     public static final AttributeKey<Boolean> MONITORING_ONLY =
             AttributeKey.valueOf(CallOrigin.class, "monitoringOnly");
 
-    private static final CallOrigin UNKNOWN = new CallOrigin(null, false, false);
+    private static final CallOrigin UNKNOWN = new CallOrigin(null, false, false, ClientName.of(null, null));
 
     public static CallOrigin of(ServerCall<?, ?> call) {
         CallOrigin known = call.getAttributes().get(KEY);
@@ -38,10 +40,12 @@ public record CallOrigin(@Nullable X509Certificate certificate, boolean local, b
     }
 
     public static CallOrigin of(Channel channel, @Nullable SslHandler tls) {
+        X509Certificate certificate = tls == null ? null : certificate(tls);
         return new CallOrigin(
-                tls == null ? null : certificate(tls),
+                certificate,
                 Boolean.TRUE.equals(channel.attr(LOCAL).get()),
-                Boolean.TRUE.equals(channel.attr(MONITORING_ONLY).get()));
+                Boolean.TRUE.equals(channel.attr(MONITORING_ONLY).get()),
+                ClientName.of(certificate, channel.remoteAddress()));
     }
 
     private static @Nullable X509Certificate certificate(SslHandler tls) {

@@ -53,7 +53,8 @@ public final class RejectionLog {
         }
     }
 
-    private synchronized boolean admit() {
+    /** Counts a line, and returns whether it is within the rate limit. For callers that write the line themselves. */
+    public synchronized boolean admit() {
         long now = nanoClock.getAsLong();
         if (now - periodEndNanos >= 0) {
             periodEndNanos = now + periodNanos;

@@ -2,6 +2,7 @@ package io.quorlite.server.internal.hrana;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.server.internal.sql.AuthorizedSession;
+import io.quorlite.server.internal.sql.SqlObserver;
 import io.quorlite.server.internal.sql.SqlPermissions;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,12 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param identity equal for all requests of the same token or user; only its owner may continue a stream
  */
-public record HranaCaller(String identity, SqlPermissions permissions) {
+public record HranaCaller(String identity, SqlPermissions permissions, SqlObserver observer) {
+    /** Creates a client whose calls are not observed. */
+    public HranaCaller(String identity, SqlPermissions permissions) {
+        this(identity, permissions, SqlObserver.NONE);
+    }
+
     /** Returns the caller of an authentication that has completed. */
     static HranaCaller of(CompletableFuture<Optional<HranaCaller>> authentication) throws HranaException {
         if (authentication.isCompletedExceptionally()) {

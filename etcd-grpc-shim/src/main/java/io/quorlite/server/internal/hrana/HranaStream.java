@@ -87,7 +87,7 @@ final class HranaStream {
         if (open == null) {
             try {
                 SessionHost.Databases visible = AuthorizedSession.restrict(
-                        host.databases(), name -> caller.permissions().on(name));
+                        host.databases(), name -> caller.permissions().on(name), caller.observer());
                 open = new HranaSession(visible.find(database, false).open(), host, resumed);
             } catch (IllegalArgumentException invalidName) {
                 throw HranaException.of(Condition.NO_DATABASE, String.valueOf(invalidName.getMessage()));

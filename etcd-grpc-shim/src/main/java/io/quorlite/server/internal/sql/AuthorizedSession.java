@@ -10,24 +10,32 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
+import java.nio.charset.StandardCharsets;
 
-/** A session that checks its client's permissions at every call, so that a revocation also affects open sessions. */
+/** A session that checks its client's permissions at every call, so that a revocation also affects open sessions. It also reports the calls to the client's observer. */
 public final class AuthorizedSession implements Session {
+    private static final Request COMMIT = Request.of("COMMIT");
+
     private final Session session;
     private final String database;
+    private final byte[] databaseUtf8;
     private final SqlPermissions permissions;
+    private final SqlObserver observer;
 
     /** Whether the client was allowed to write when the open transaction began. */
     private boolean writable;
 
-    private AuthorizedSession(Session session, String database, SqlPermissions permissions) {
+    private AuthorizedSession(Session session, String database, SqlPermissions permissions, SqlObserver observer) {
         this.session = session;
         this.database = database;
+        this.databaseUtf8 = database.getBytes(StandardCharsets.UTF_8);
         this.permissions = permissions;
+        this.observer = observer;
     }
 
     /** Returns a view of the databases that enforces a client's permissions. Creating a database needs write access to it. */
-    public static SessionHost.Databases restrict(SessionHost.Databases all, SqlPermissions permissions) {
+    public static SessionHost.Databases restrict(
+            SessionHost.Databases all, SqlPermissions permissions, SqlObserver observer) {
         return (name, create) -> {
             SqlPermissions.Level level = permissions.on(name);
             if (level == SqlPermissions.Level.NONE) {
@@ -37,7 +45,7 @@ public final class AuthorizedSession implements Session {
             return new SessionSource() {
                 @Override
                 public Session open() throws SessionException {
-                    return new AuthorizedSession(source.open(), name, permissions);
+                    return new AuthorizedSession(source.open(), name, permissions, observer);
                 }
 
                 @Override
@@ -71,8 +79,16 @@ public final class AuthorizedSession implements Session {
     @Override
     public Results execute(Request request) throws SessionException {
         authorize();
-        return session.execute(
-                writable ? request : request.in(request.transaction().readOnly(true)));
+        long begunNanos = System.nanoTime();
+        try {
+            Results results = session.execute(
+                    writable ? request : request.in(request.transaction().readOnly(true)));
+            observer.executed(databaseUtf8, request, results, null, System.nanoTime() - begunNanos);
+            return results;
+        } catch (SessionException e) {
+            observer.executed(databaseUtf8, request, null, e, System.nanoTime() - begunNanos);
+            throw e;
+        }
     }
 
     @Override
@@ -90,13 +106,22 @@ public final class AuthorizedSession implements Session {
     @Override
     public Page fetch(long cursor, int rows) throws SessionException {
         authorize();
-        return session.fetch(cursor, rows);
+        Page page = session.fetch(cursor, rows);
+        observer.fetched(databaseUtf8, page);
+        return page;
     }
 
     @Override
     public void commit() throws SessionException {
         authorize();
-        session.commit();
+        long begunNanos = System.nanoTime();
+        try {
+            session.commit();
+            observer.executed(databaseUtf8, COMMIT, null, null, System.nanoTime() - begunNanos);
+        } catch (SessionException e) {
+            observer.executed(databaseUtf8, COMMIT, null, e, System.nanoTime() - begunNanos);
+            throw e;
+        }
     }
 
     @Override

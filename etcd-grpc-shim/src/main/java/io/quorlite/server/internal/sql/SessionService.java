@@ -10,6 +10,7 @@ import io.quorlite.jdbc.session.internal.grpc.MemberRole;
 import io.quorlite.jdbc.session.internal.grpc.SessionFrame;
 import io.quorlite.jdbc.session.internal.remote.HostedClient;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
+import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
 import io.quorlite.server.internal.loop.DedicatedLoop;
 import java.io.ByteArrayOutputStream;
@@ -36,21 +37,34 @@ public final class SessionService implements BindableService {
     private final SessionHost host;
     private final BooleanSupplier leading;
     private final Supplier<SqlPermissions> access;
+    private final Function<CallOrigin, SqlObserver> observers;
     private final Function<Throwable, Status> statusMapper;
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
+
+    /** Creates a service whose calls are not observed. */
+    public SessionService(
+            SessionHost host,
+            BooleanSupplier leading,
+            Supplier<SqlPermissions> access,
+            Function<Throwable, Status> statusMapper) {
+        this(host, leading, access, origin -> SqlObserver.NONE, statusMapper);
+    }
 
     /**
      * Creates the gRPC service for remote SQL sessions.
      *
      * @param leading whether this member is the leader; must not block
      * @param access called when a stream opens; returns the permissions of the stream's client
+     * @param observers called when a stream opens; returns the observer of the stream's SQL calls
      * @param statusMapper maps a failure to the status that clients receive
      */
     public SessionService(
             SessionHost host,
             BooleanSupplier leading,
             Supplier<SqlPermissions> access,
+            Function<CallOrigin, SqlObserver> observers,
             Function<Throwable, Status> statusMapper) {
+        this.observers = observers;
         this.host = host;
         this.leading = leading;
         this.access = access;
@@ -99,7 +113,7 @@ public final class SessionService implements BindableService {
             this.permissions = permissions;
             this.loop = ClientConnection.loopOf(call);
             this.client = host.connect(
-                    AuthorizedSession.restrict(host.databases(), permissions),
+                    AuthorizedSession.restrict(host.databases(), permissions, observers.apply(CallOrigin.of(call))),
                     task -> loop instanceof DedicatedLoop own && own.offer(task));
         }
 
