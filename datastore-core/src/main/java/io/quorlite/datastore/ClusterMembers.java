@@ -7,6 +7,7 @@ import io.quorlite.roles.QuorumGuard;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -17,6 +18,9 @@ import java.util.function.Supplier;
  * committed. A change that is currently unsafe, for example because too few reachable voters would remain, fails with
  * {@link DatastoreException.Kind#MEMBERSHIP} and has no effect. After any other failure, read the membership again to
  * find out whether the change took effect.
+ *
+ * <p>The <em>leader preference</em> consists of the arbiters and the leader domain. It is stored in the cluster, can be changed on any member,
+ * and needs cluster version 0.4.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -68,6 +72,47 @@ public interface ClusterMembers {
 
     /** Returns each member's replication progress, or an empty list if this member is not the leader. */
     List<MemberProgress> progress();
+
+    /** Returns the ids of the arbiters, as known to this member. */
+    default Set<Long> arbiters() {
+        return Set.of();
+    }
+
+    /**
+     * Makes a member an arbiter, or an ordinary member again. An arbiter is a full replica that votes and can win an election, but transfers
+     * leadership as soon as an ordinary voter is healthy and has caught up. Automatic role management keeps an arbiter a voter.
+     *
+     * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP} if there is no such member, or the cluster version is below 0.4.
+     */
+    default CompletableFuture<Void> setArbiter(long memberId, boolean arbiter) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("setArbiter"));
+    }
+
+    /**
+     * Sets a member's failure domain, such as a rack or site. An empty string means unknown.
+     *
+     * @throws IllegalArgumentException if {@code domain} has more than 200 characters, or a control character
+     */
+    default CompletableFuture<Void> setFailureDomain(long memberId, String domain) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("setFailureDomain"));
+    }
+
+    /** Returns the leader domain as known to this member, or an empty string if there is none. */
+    default String leaderDomain() {
+        return "";
+    }
+
+    /**
+     * Sets the failure domain in which the leader should be; an empty string means any. A leader elsewhere transfers leadership to a voter in
+     * that domain after the voter has been healthy for ten seconds. A manual transfer out of the domain stays in effect for ten minutes.
+     *
+     * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP} if the cluster version is below 0.4.
+     *
+     * @throws IllegalArgumentException if {@code domain} has more than 200 characters, or a control character
+     */
+    default CompletableFuture<Void> setLeaderDomain(String domain) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("setLeaderDomain"));
+    }
 
     /**
      * Adds a learner (a non-voting member). Its id, name and address must be unused, and it must already be running: if

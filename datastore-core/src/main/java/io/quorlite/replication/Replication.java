@@ -1,5 +1,6 @@
 package io.quorlite.replication;
 
+import io.quorlite.internal.membership.roles.Candidacy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -113,6 +114,13 @@ public interface Replication extends AutoCloseable {
         return CompletableFuture.completedFuture(new byte[0]);
     }
 
+    /**
+     * Sets the source of this member's candidacy, by which leaders choose their successors.
+     *
+     * @param candidacy called on a network thread, so it must not block
+     */
+    default void publishCandidacy(Supplier<Candidacy> candidacy) {}
+
     /** Returns each member's replication progress, or an empty list if this member is not the leader. */
     List<MemberProgress> progress();
 
@@ -134,8 +142,8 @@ public interface Replication extends AutoCloseable {
     CompletableFuture<Void> compactLog();
 
     /**
-     * Transfers leadership to {@code memberId}, or to the most up-to-date voter if it is 0. Completes when the transfer
-     * is done.
+     * Transfers leadership to {@code memberId}, or, if it is 0, to the best voter by the leader preference, or else to the most up-to-date voter.
+     * Completes when the transfer is done.
      */
     CompletableFuture<Void> transferLeadership(long memberId);
 

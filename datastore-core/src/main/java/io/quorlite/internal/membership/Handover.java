@@ -80,6 +80,11 @@ public final class Handover {
                 });
     }
 
+    /** Returns whether {@link #begin} has been called, so that this member is about to stop. */
+    public boolean hasBegun() {
+        return handingOver;
+    }
+
     private CompletableFuture<Void> handOverLeadership(int attempts, long deadlineNanos) {
         boolean alone = members().stream().noneMatch(m -> !m.learner() && m.id() != memberId);
         if (!replication.status().isLeader() || alone || attempts == 0 || isOver(deadlineNanos)) {

@@ -1,10 +1,12 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.members.ClusterRecords;
 import io.quorlite.roles.Role;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +17,9 @@ import java.util.function.UnaryOperator;
  * cluster metadata. Thread-safe.
  */
 public final class MemberRecords {
+    /** The system record whose value is the leader domain, in UTF-8. */
+    public static final String LEADER_DOMAIN = "leader-domain";
+
     private final ClusterRecords records;
     private final UnreadableRecords unreadable = new UnreadableRecords();
 
@@ -34,11 +39,23 @@ public final class MemberRecords {
                 .orElse(MemberAttributes.NONE);
     }
 
+    /** Returns the failure domain in which the leader should be, or an empty string if there is none. */
+    public String leaderDomain() {
+        return records.get(LEADER_DOMAIN)
+                .map(record -> new String(record.value().unsafeArray(), StandardCharsets.UTF_8))
+                .orElse("");
+    }
+
+    /** Returns a member's place in the leader preference. */
+    public Rank rankOf(long memberId) {
+        return Rank.of(of(memberId), leaderDomain());
+    }
+
     /**
      * Applies {@code change} to a member's locally known attributes and commits the result if it differs. Completes
      * with false, and changes nothing, if the local record was stale.
      */
-    CompletableFuture<Boolean> change(long memberId, UnaryOperator<MemberAttributes> change) {
+    public CompletableFuture<Boolean> change(long memberId, UnaryOperator<MemberAttributes> change) {
         String name = MemberAttributes.recordName(memberId);
         SystemRecord record = records.get(name).orElse(null);
         MemberAttributes before = record == null ? MemberAttributes.NONE : decoded(record);

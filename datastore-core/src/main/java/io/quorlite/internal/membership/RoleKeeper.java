@@ -1,5 +1,6 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.RoleChange;
 import io.quorlite.internal.membership.roles.RolePlanner;
 import io.quorlite.members.ClusterRecords;
@@ -187,16 +188,17 @@ public final class RoleKeeper {
      * Starts the next role change or leadership transfer and returns its future, or returns null if none is needed now.
      */
     private @Nullable CompletableFuture<?> next(RoleTargets targets) {
-        List<RoleMember> members =
-                view.members().stream().map(this::adjustedForPlanning).toList();
+        List<RoleMember> members = RolePlanner.withPreference(
+                view.members().stream().map(this::adjustedForPlanning).toList(), attributes::rankOf);
         OptionalLong successor = RolePlanner.successor(members);
         if (successor.isPresent() && !isBackedOff(successor.getAsLong())) {
             long id = successor.getAsLong();
+            boolean ranked = members.stream().anyMatch(m -> attributes.rankOf(m.id()) != Rank.ORDINARY);
             log.info(
                     "{} is transferring leadership to {} because it should not remain the leader",
                     name,
-                    view.nameOf(id));
-            return tracked(id, replication.transferLeadership(id));
+                    ranked ? "the best voter by the leader preference" : view.nameOf(id));
+            return tracked(id, replication.transferLeadership(ranked ? 0 : id));
         }
         RoleChange change = RolePlanner.next(members, targets).orElse(null);
         if (change == null || isBackedOff(change.memberId())) {

@@ -1,6 +1,7 @@
 package io.quorlite.internal.membership;
 
 import io.quorlite.members.ClusterRecords;
+import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.MemberBelongings;
 import io.quorlite.members.Release;
 import io.quorlite.replication.Member;
@@ -170,6 +171,11 @@ public final class VersionKeeper implements MemberBelongings {
                     .whenComplete((done, failure) -> publishing.set(false)); // the next tick retries after a failure
         }
         return known;
+    }
+
+    /** Returns the cluster version that this object maintains. */
+    public ClusterVersion view() {
+        return version.view();
     }
 
     @Override

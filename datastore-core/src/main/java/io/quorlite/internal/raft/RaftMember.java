@@ -2,6 +2,8 @@ package io.quorlite.internal.raft;
 
 import io.quorlite.counts.Durations;
 import io.quorlite.counts.PeerCounts;
+import io.quorlite.internal.membership.roles.Candidacy;
+import io.quorlite.internal.membership.roles.HandoverPlanner.Report;
 import io.quorlite.internal.raft.jraft.CommitNotifier;
 import io.quorlite.internal.raft.jraft.ElectionBackoff;
 import io.quorlite.internal.raft.jraft.EngineNode;
@@ -29,6 +31,7 @@ import io.quorlite.internal.raft.snapshot.Snapshots;
 import io.quorlite.internal.raft.stall.LinkMonitor;
 import io.quorlite.internal.raft.stall.StallHandover;
 import io.quorlite.internal.raft.stall.StallMonitor;
+import io.quorlite.internal.raft.stall.VoterConditions;
 import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.state.FollowerProgress;
 import io.quorlite.internal.raft.state.Leadership;
@@ -66,6 +69,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,6 +92,7 @@ final class RaftMember {
     private final LeaderRequests leaderRequests;
     private final StallMonitor stalls;
     private final @Nullable StallHandover handover;
+    private final @Nullable PreferenceHandover preference;
     private final FatalFailures failures;
     private final PeerId self;
     private final ObservedLogStorage log;
@@ -128,7 +133,8 @@ final class RaftMember {
             MemberRegistry registry,
             @Nullable Network network,
             Configuration initial,
-            CommittedLog committed) {
+            CommittedLog committed,
+            Supplier<Candidacy> candidacy) {
         committed.opened(log);
         this.config = config;
         this.replica = replica;
@@ -217,9 +223,33 @@ final class RaftMember {
                 leadership,
                 network == null ? null : new LinkMonitor(network.transport(), membership, network.incarnations()),
                 snapshotWorker);
-        this.handover = transport == null
-                ? null
-                : new StallHandover(stalls, engine, leadership, membership, transport, votes::getTerm, watchdog);
+        if (transport == null) {
+            this.handover = null;
+            this.preference = null;
+            return;
+        }
+        VoterConditions voters = new VoterConditions(transport, membership);
+        this.handover = new StallHandover(stalls, engine, leadership, membership, transport, votes::getTerm, watchdog);
+        this.preference = new PreferenceHandover(candidacy, voters, engine, leadership, progress, transfers, timer);
+        voters.serve(() -> condition(candidacy.get(), votes.getTerm()));
+    }
+
+    /** Returns this member's response to a leader that looks for a successor. Does not block. */
+    private Report condition(Candidacy own, long term) {
+        return new Report(
+                config.self().id(),
+                handover != null && handover.isPrompt(),
+                engine.lastIndex(),
+                own.rank(),
+                own.willing() && membership.hasConnectedQuorum(),
+                transfers.hasYielded(term));
+    }
+
+    private void tickHandovers() {
+        if (handover != null && preference != null) {
+            handover.tick();
+            preference.tick();
+        }
     }
 
     private boolean mayStand() {
@@ -279,7 +309,7 @@ final class RaftMember {
                             entry -> proposals.propose(entry, RaftReplication.IGNORE_OUTCOME),
                             failures)
                     .start(memberWorker);
-            stalls.start(watchdog, handover == null ? () -> {} : handover::tick);
+            stalls.start(watchdog, this::tickHandovers);
             watchForRemoval();
         } finally {
             if (!started) {
@@ -493,8 +523,9 @@ final class RaftMember {
         return changes;
     }
 
-    LeadershipTransfers transfers() {
-        return transfers;
+    /** Transfers leadership; see {@link Replication#transferLeadership}. */
+    CompletableFuture<Void> transferLeadership(long memberId) {
+        return memberId == 0 && preference != null ? preference.leave() : transfers.transfer(memberId);
     }
 
     void close() {
@@ -523,7 +554,7 @@ final class RaftMember {
                     return;
                 }
                 try {
-                    transfers.transfer(0).get(leftMillis, TimeUnit.MILLISECONDS);
+                    transferLeadership(0).get(leftMillis, TimeUnit.MILLISECONDS);
                     return;
                 } catch (ExecutionException | TimeoutException e) {
                     obstacle = String.valueOf(e.getMessage());

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
@@ -76,6 +77,7 @@ public final class RaftReplication implements Replication {
     private final RaftEnvironment environment;
     private final CommittedLog committed = new CommittedLog();
     private final StatusExchange statuses = new StatusExchange();
+    private volatile Supplier<Candidacy> candidacy = () -> Candidacy.NONE;
     private volatile @Nullable RaftMember member;
     private @Nullable Replica replica;
     private boolean closed;
@@ -176,7 +178,8 @@ public final class RaftReplication implements Replication {
                     registry,
                     network,
                     initialConfiguration(),
-                    committed);
+                    committed,
+                    () -> candidacy.get());
             starting.start(environment.timers());
             opened = true;
             return starting;
@@ -352,6 +355,11 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
+    public void publishCandidacy(Supplier<Candidacy> source) {
+        candidacy = source;
+    }
+
+    @Override
     public CompletableFuture<byte[]> statusOf(long memberId) {
         PeerTransport transport = transport();
         return transport == null ? Replication.super.statusOf(memberId) : StatusExchange.fetch(transport, memberId);
@@ -395,9 +403,7 @@ public final class RaftReplication implements Replication {
     @Override
     public CompletableFuture<Void> transferLeadership(long memberId) {
         RaftMember running = member;
-        return running == null
-                ? CompletableFuture.failedFuture(stopped())
-                : running.transfers().transfer(memberId);
+        return running == null ? CompletableFuture.failedFuture(stopped()) : running.transferLeadership(memberId);
     }
 
     @Override

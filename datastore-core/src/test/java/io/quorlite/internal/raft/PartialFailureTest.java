@@ -2,6 +2,8 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.membership.roles.Candidacy;
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.replication.Impairment.Kind;
 import io.quorlite.replication.Member;
@@ -108,6 +110,24 @@ class PartialFailureTest {
         trio.write(others(stalled)[0], "hangs on the leader");
 
         trio.write(trio.leader(others(stalled)), "after the handover");
+    }
+
+    @Test
+    void arbiterKeepsLeadershipUntilTheOtherVotersDiskRecovers() throws Exception {
+        int arbiter = start();
+        int server = others(arbiter)[0];
+        trio.raft(server).publishCandidacy(() -> new Candidacy(Rank.ORDINARY, true, true, false, 0));
+        disk(server).shutWithVotes();
+        trio.write(arbiter, "hangs on the server");
+        trio.raft(arbiter).publishCandidacy(() -> new Candidacy(Rank.ARBITER, true, true, true, 0));
+        long term = trio.raft(arbiter).status().term();
+
+        awaitImpairment(server, Kind.DISK_STALLED, 0);
+        trio.write(arbiter, "while the server is stalled");
+        assertThat(trio.raft(arbiter).status().term()).isEqualTo(term);
+
+        disk(server).open();
+        Polling.await("the server leads", () -> trio.raft(server).status().isLeader());
     }
 
     @Test

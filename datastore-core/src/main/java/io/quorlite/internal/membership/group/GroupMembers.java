@@ -30,17 +30,24 @@ final class GroupMembers implements ClusterMembers {
     private final LeaderRetries retries;
     private final RoleView view;
     private final FormerMembers former;
+    private final LeaderPreference preference;
 
     /**
      * Creates the membership API.
      *
      * @param retries retries membership changes; its timeout must be {@link #TIMEOUT}
      */
-    GroupMembers(Replication replication, LeaderRetries retries, RoleView view, FormerMembers former) {
+    GroupMembers(
+            Replication replication,
+            LeaderRetries retries,
+            RoleView view,
+            FormerMembers former,
+            LeaderPreference preference) {
         this.replication = replication;
         this.retries = retries;
         this.view = view;
         this.former = former;
+        this.preference = preference;
     }
 
     @Override
@@ -76,6 +83,31 @@ final class GroupMembers implements ClusterMembers {
     @Override
     public List<MemberProgress> progress() {
         return replication.progress();
+    }
+
+    @Override
+    public Set<Long> arbiters() {
+        return preference.arbiters();
+    }
+
+    @Override
+    public CompletableFuture<Void> setArbiter(long memberId, boolean arbiter) {
+        return preference.setArbiter(memberId, arbiter);
+    }
+
+    @Override
+    public CompletableFuture<Void> setFailureDomain(long memberId, String domain) {
+        return preference.setFailureDomain(memberId, domain);
+    }
+
+    @Override
+    public String leaderDomain() {
+        return preference.leaderDomain();
+    }
+
+    @Override
+    public CompletableFuture<Void> setLeaderDomain(String domain) {
+        return preference.setLeaderDomain(domain);
     }
 
     @Override

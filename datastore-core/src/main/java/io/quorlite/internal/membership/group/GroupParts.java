@@ -27,6 +27,7 @@ public record GroupParts(
         RoleView roleView,
         RoleKeeper roleKeeper,
         Handover handover,
+        LeaderPreference preference,
         FormerMembers former,
         GroupMembers membership,
         ExpectedMembers expected,
@@ -48,7 +49,6 @@ public record GroupParts(
         former.addCleanup(health.fullDisks());
         former.addCleanup(health.alarms());
         former.addCleanup(versionKeeper);
-        GroupMembers membership = new GroupMembers(replication, retries, roleView, former);
         RoleKeeper roleKeeper = new RoleKeeper(
                 config.name(),
                 replication,
@@ -61,17 +61,16 @@ public record GroupParts(
                 nanoClock);
         ExpectedMembers expected = new ExpectedMembers(
                 replication, records, () -> roleKeeper.targets().isPresent());
+        Handover handover = new Handover(
+                config.name(), replication, records, () -> roleKeeper.targets().isPresent(), timer, nanoClock);
+        LeaderPreference preference = new LeaderPreference(replication, records, versionKeeper.view(), handover);
+        GroupMembers membership = new GroupMembers(replication, retries, roleView, former, preference);
         return new GroupParts(
                 retries,
                 roleView,
                 roleKeeper,
-                new Handover(
-                        config.name(),
-                        replication,
-                        records,
-                        () -> roleKeeper.targets().isPresent(),
-                        timer,
-                        nanoClock),
+                handover,
+                preference,
                 former,
                 membership,
                 expected,

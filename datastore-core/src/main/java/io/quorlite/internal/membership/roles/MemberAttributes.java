@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param joining whether the member has not yet been assigned its first role
  * @param draining whether an operator wants the member to be neither a voter nor the leader
  * @param stopping whether the member is shutting down gracefully; cleared at its next start
+ * @param arbiter whether the member leads only if no other voter can. Release 0.3 would drop this attribute
  */
 public record MemberAttributes(
         String failureDomain,
@@ -27,12 +28,25 @@ public record MemberAttributes(
         @Nullable Role wish,
         boolean joining,
         boolean draining,
-        boolean stopping) {
+        boolean stopping,
+        boolean arbiter) {
     public MemberAttributes {
         if (failureDomain.indexOf('\n') >= 0) {
             throw new IllegalArgumentException(
                     "a failure domain must not contain a line break: " + Bytes.utf8(failureDomain));
         }
+    }
+
+    /** Creates the attributes of a member that is not an arbiter. */
+    public MemberAttributes(
+            String failureDomain,
+            int weight,
+            Role label,
+            @Nullable Role wish,
+            boolean joining,
+            boolean draining,
+            boolean stopping) {
+        this(failureDomain, weight, label, wish, joining, draining, stopping, false);
     }
 
     public static final String RECORD_PREFIX = "member/";
@@ -49,12 +63,12 @@ public record MemberAttributes(
      * role while it is not a voter: standby (a learner preferred for promotion) or spare (any other learner).
      */
     public MemberAttributes labelled(Role newLabel) {
-        return new MemberAttributes(failureDomain, weight, newLabel, wish, false, draining, stopping);
+        return new MemberAttributes(failureDomain, weight, newLabel, wish, false, draining, stopping, arbiter);
     }
 
     /** Returns a copy with a new value of the flag that marks a member as shutting down gracefully. */
     public MemberAttributes stopping(boolean now) {
-        return new MemberAttributes(failureDomain, weight, label, wish, joining, draining, now);
+        return new MemberAttributes(failureDomain, weight, label, wish, joining, draining, now, arbiter);
     }
 
     /**
@@ -62,7 +76,7 @@ public record MemberAttributes(
      * neither a voter nor the leader.
      */
     public MemberAttributes draining(boolean now) {
-        return new MemberAttributes(failureDomain, weight, label, wish, joining, now, stopping);
+        return new MemberAttributes(failureDomain, weight, label, wish, joining, now, stopping, arbiter);
     }
 
     /**
@@ -70,22 +84,26 @@ public record MemberAttributes(
      * automatically again.
      */
     public MemberAttributes wishing(@Nullable Role newWish) {
-        return new MemberAttributes(failureDomain, weight, label, newWish, joining, draining, stopping);
+        return new MemberAttributes(failureDomain, weight, label, newWish, joining, draining, stopping, arbiter);
     }
 
     public MemberAttributes weighing(int newWeight) {
-        return new MemberAttributes(failureDomain, newWeight, label, wish, joining, draining, stopping);
+        return new MemberAttributes(failureDomain, newWeight, label, wish, joining, draining, stopping, arbiter);
     }
 
     /** Returns a copy with the failure domain {@code newDomain}. */
     public MemberAttributes in(String newDomain) {
-        return new MemberAttributes(newDomain, weight, label, wish, joining, draining, stopping);
+        return new MemberAttributes(newDomain, weight, label, wish, joining, draining, stopping, arbiter);
+    }
+
+    public MemberAttributes arbiter(boolean now) {
+        return new MemberAttributes(failureDomain, weight, label, wish, joining, draining, stopping, now);
     }
 
     public Bytes encode() {
         String text = "failure-domain=" + failureDomain + "\nweight=" + weight + "\nlabel=" + label + "\nwish="
                 + (wish == null ? "" : wish) + "\njoining=" + joining + "\ndraining=" + draining + "\nstopping="
-                + stopping + "\n";
+                + stopping + "\n" + (arbiter ? "arbiter=true\n" : "");
         return Bytes.utf8(text);
     }
 
@@ -112,6 +130,7 @@ public record MemberAttributes(
                 wish.isEmpty() ? null : Role.valueOf(wish),
                 Boolean.parseBoolean(fields.get("joining")),
                 Boolean.parseBoolean(fields.get("draining")),
-                Boolean.parseBoolean(fields.get("stopping")));
+                Boolean.parseBoolean(fields.get("stopping")),
+                Boolean.parseBoolean(fields.get("arbiter")));
     }
 }

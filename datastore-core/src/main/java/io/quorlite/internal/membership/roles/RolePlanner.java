@@ -1,5 +1,6 @@
 package io.quorlite.internal.membership.roles;
 
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.roles.Role;
 import io.quorlite.roles.RoleMember;
 import io.quorlite.roles.RoleTargets;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,36 @@ public final class RolePlanner {
     }
 
     /**
+     * Returns the members with the pins that the leader preference implies. Every arbiter is pinned to the voter role, and so is one member of
+     * the leader domain, preferably a current voter. A role that an operator has assigned takes precedence.
+     */
+    public static List<RoleMember> withPreference(List<RoleMember> members, LongFunction<Rank> rankOf) {
+        RoleMember preferred = members.stream()
+                .filter(m -> rankOf.apply(m.id()) == Rank.PREFERRED && mayVote(m))
+                .filter(m -> isVoter(m) ? m.online() : isHealthy(m))
+                .min(Comparator.comparing((RoleMember m) -> !isPinned(m))
+                        .thenComparing(m -> !m.leader())
+                        .thenComparing(RoleMember::role)
+                        .thenComparing(LOWEST_WEIGHT_FIRST))
+                .orElse(null);
+        return members.stream()
+                .map(m -> m.wish() == null && (m.equals(preferred) || rankOf.apply(m.id()) == Rank.ARBITER)
+                        ? new RoleMember(
+                                m.id(),
+                                m.role(),
+                                Role.VOTER,
+                                m.leader(),
+                                m.online(),
+                                m.caughtUp(),
+                                m.joining(),
+                                m.draining(),
+                                m.failureDomain(),
+                                m.weight())
+                        : m)
+                .toList();
+    }
+
+    /**
      * Returns whether demoting a voter now would leave fewer voters than the target, while a learner that could replace the voter
      * is unreachable or lagging.
      */
@@ -156,7 +188,7 @@ public final class RolePlanner {
         RoleMember dispensable = mostDispensable(pinned);
         return pinned == null || dispensable == null
                 ? null
-                : promote(pinned, dispensable, "an operator pinned it to the voter role");
+                : promote(pinned, dispensable, "an operator or the leader preference pinned it to the voter role");
     }
 
     /**

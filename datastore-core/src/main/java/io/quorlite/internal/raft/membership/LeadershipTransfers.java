@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Transfers leadership. A transfer completes when another member is known to be the leader. Thread-safe. */
 public final class LeadershipTransfers {
+    /** How long the leader preference leaves a transfer in effect. */
+    private static final Duration YIELD = Duration.ofMinutes(10);
+
+    /** A transfer that this member started as the leader of {@code term}. */
+    private record Yield(long term, long nanos) {}
+
     private final Node node;
     private final Leadership leadership;
     private final Membership membership;
@@ -25,6 +31,7 @@ public final class LeadershipTransfers {
     private final ScheduledExecutorService timer;
     private final Duration timeout;
     private final AtomicReference<@Nullable CompletableFuture<Void>> pending = new AtomicReference<>();
+    private volatile @Nullable Yield yielded;
 
     public LeadershipTransfers(
             Node node,
@@ -72,7 +79,13 @@ public final class LeadershipTransfers {
         if (!pending.compareAndSet(null, result)) {
             return failed("another leadership transfer is in progress");
         }
-        result.whenComplete((done, error) -> pending.compareAndSet(result, null));
+        yielded = new Yield(leadership.view().term(), System.nanoTime());
+        result.whenComplete((done, error) -> {
+            if (error != null) {
+                yielded = null;
+            }
+            pending.compareAndSet(result, null);
+        });
         Status status = node.transferLeadershipTo(PeerIds.of(memberId));
         if (!status.isOk()) {
             result.completeExceptionally(new ReplicationException(Kind.NOT_LEADER, status.getErrorMsg()));
@@ -84,6 +97,12 @@ public final class LeadershipTransfers {
                 timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
         return result;
+    }
+
+    /** Returns whether this member has recently transferred leadership to the leader of {@code term}. Does not block. */
+    public boolean hasYielded(long term) {
+        Yield last = yielded;
+        return last != null && term == last.term() + 1 && System.nanoTime() - last.nanos() < YIELD.toNanos();
     }
 
     public void leadershipChanged(Leadership.View view) {

@@ -1,19 +1,19 @@
 package io.quorlite.internal.raft.stall;
 
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.HandoverPlanner;
+import io.quorlite.internal.membership.roles.HandoverPlanner.Cause;
+import io.quorlite.internal.membership.roles.HandoverPlanner.Leader;
 import io.quorlite.internal.membership.roles.HandoverPlanner.Report;
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.membership.Membership;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.transport.MemberIds;
-import io.quorlite.internal.raft.transport.PeerKinds;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.replication.Impairment.Kind;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -28,15 +28,10 @@ import org.slf4j.LoggerFactory;
  * with a write of the vote file under the node's lock, which would block the peer event loop. So the leader stops sending
  * heartbeats, tells its successor to start an election, and rejects all Raft requests until its disk responds again.
  * Meanwhile SOFAJRaft steps down for lack of a quorum, which needs no write.
- *
- * <pre>
- * CONDITION  empty -> prompt (1) | last log index (8)
- * </pre>
  */
 public final class StallHandover {
     private static final Logger LOG = LoggerFactory.getLogger(StallHandover.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
-    private static final int REPORT_BYTES = 1 + Long.BYTES;
 
     /** The time for entries in transit to arrive, after which the voters' logs no longer change. */
     private static final long SETTLE_MILLIS = 100;
@@ -52,7 +47,7 @@ public final class StallHandover {
     private volatile boolean fenced;
 
     /**
-     * Creates the handover, and starts responding to other leaders' queries.
+     * Creates the handover.
      *
      * @param term supplies the member's stored term without blocking
      * @param thread the thread that calls {@link #tick}
@@ -72,12 +67,11 @@ public final class StallHandover {
         this.transport = transport;
         this.term = term;
         this.thread = thread;
-        transport.handle(
-                PeerKinds.CONDITION,
-                (from, request, reply) -> reply.send(ByteBuffer.allocate(REPORT_BYTES)
-                        .put((byte) (monitor.isPrompt() && !fenced ? 1 : 0))
-                        .putLong(engine.lastIndex())
-                        .array()));
+    }
+
+    /** Returns whether this member's recent log writes and applies all finished quickly, and it is not fenced. */
+    public boolean isPrompt() {
+        return monitor.isPrompt() && !fenced;
     }
 
     /** Returns whether this member must reject SOFAJRaft's requests. */
@@ -97,7 +91,8 @@ public final class StallHandover {
         } else if (!querying && isStalledLeader()) {
             querying = true;
             long queriedTerm = term.getAsLong();
-            var unused = queryVoters()
+            var unused = new VoterConditions(transport, membership)
+                    .query(QUERY_TIMEOUT)
                     .thenAcceptAsync(
                             reports -> {
                                 querying = false;
@@ -111,24 +106,9 @@ public final class StallHandover {
         return engine.leadsNow() && (monitor.has(Kind.DISK_STALLED) || monitor.has(Kind.APPLY_STALLED));
     }
 
-    /** Returns the reports of the other voters. A voter that does not respond, or runs release 0.3, is not prompt. */
-    private CompletableFuture<List<Report>> queryVoters() {
-        List<CompletableFuture<Report>> reports = membership.newestVoters().stream()
-                .flatMap(List::stream)
-                .distinct()
-                .filter(id -> id != transport.config().memberId())
-                .map(id -> transport
-                        .call(id, PeerKinds.CONDITION, new byte[0], QUERY_TIMEOUT)
-                        .thenApply(ByteBuffer::wrap)
-                        .thenApply(report -> new Report(id, report.get() == 1, report.getLong()))
-                        .exceptionally(failure -> new Report(id, false, 0)))
-                .toList();
-        return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
-                .thenApply(done -> reports.stream().map(CompletableFuture::join).toList());
-    }
-
     private void handOver(long leaderTerm, List<Report> reports) {
-        OptionalLong successor = HandoverPlanner.successor(membership.newestVoters(), reports);
+        Leader self = new Leader(transport.config().memberId(), Cause.STALLED, Rank.ORDINARY, 0);
+        OptionalLong successor = HandoverPlanner.successor(self, membership.newestVoters(), reports);
         if (successor.isEmpty() || !isStalledLeader() || term.getAsLong() != leaderTerm) {
             return;
         }

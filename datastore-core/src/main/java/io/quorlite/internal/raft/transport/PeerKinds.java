@@ -29,7 +29,7 @@ public final class PeerKinds {
     /** The request type with which two members exchange the incarnation IDs that they know. */
     public static final int INCARNATIONS = 65;
 
-    /** The request type with which a stalled leader queries the condition of another voter. */
+    /** The request type with which a leader that looks for a successor queries the condition of another voter. */
     public static final int CONDITION = 66;
 
     /** The request type with which a member fetches the status that another member's application publishes. */

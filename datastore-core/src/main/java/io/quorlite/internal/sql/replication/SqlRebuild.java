@@ -94,15 +94,18 @@ public final class SqlRebuild implements AutoCloseable {
             return; // the key-value database is being rebuilt, and its snapshot replaces all SQL databases too
         }
 
-        boolean due =
-                !databases.needingSnapshots().isEmpty() || !databases.paused().isEmpty();
-        if (due && !closed && running.compareAndSet(false, true)) {
+        if (isNeeded() && !closed && running.compareAndSet(false, true)) {
             try {
                 threads.execute(this::run);
             } catch (RejectedExecutionException e) {
                 running.set(false); // the member is closing
             }
         }
+    }
+
+    /** Returns whether a database needs a snapshot or is paused, so that this member cannot serve it. */
+    public boolean isNeeded() {
+        return !databases.needingSnapshots().isEmpty() || !databases.paused().isEmpty();
     }
 
     private void run() {

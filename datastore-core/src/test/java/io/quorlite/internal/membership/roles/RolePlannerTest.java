@@ -34,6 +34,34 @@ class RolePlannerTest {
         return plan(targets, RoleMembers.of(members));
     }
 
+    private static List<String> planWithRank(long id, Candidacy.Rank rank, String... members) {
+        return plan(
+                new RoleTargets(3, 0),
+                RolePlanner.withPreference(
+                        RoleMembers.of(members), each -> each == id ? rank : Candidacy.Rank.ORDINARY));
+    }
+
+    @Test
+    void arbiterReplacesAnOrdinaryVoterUnlessAnOperatorDemotedIt() {
+        assertThat(planWithRank(4, Candidacy.Rank.ARBITER, "1 voter leader", "2 voter", "3 voter", "4 spare"))
+                .containsExactly("4 VOTER", "3 SPARE");
+        assertThat(planWithRank(
+                        4, Candidacy.Rank.ARBITER, "1 voter leader", "2 voter", "3 voter", "4 spare wish=spare"))
+                .isEmpty();
+    }
+
+    @Test
+    void leaderDomainGetsAVoterEvenIfVotersAreSpreadEvenly() {
+        assertThat(planWithRank(
+                        4,
+                        Candidacy.Rank.PREFERRED,
+                        "1 voter leader zone=a",
+                        "2 voter zone=b",
+                        "3 voter zone=c",
+                        "4 spare zone=d"))
+                .containsExactly("4 VOTER", "3 SPARE");
+    }
+
     @Test
     void leavesASingleMemberAlone() {
         assertThat(plan(THREE_AND_ONE, "1 voter leader")).isEmpty();

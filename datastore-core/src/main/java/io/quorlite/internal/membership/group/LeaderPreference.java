@@ -1,0 +1,143 @@
+package io.quorlite.internal.membership.group;
+
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.membership.Handover;
+import io.quorlite.internal.membership.MemberRecords;
+import io.quorlite.internal.membership.roles.Candidacy;
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
+import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.members.ClusterRecords;
+import io.quorlite.members.ClusterVersion;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.Replication;
+import io.quorlite.roles.Role;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Stores the cluster's leader preference in the system records, and derives this member's {@link Candidacy} from it. The Raft layer makes the
+ * transfers. Thread-safe; no method blocks.
+ */
+public final class LeaderPreference {
+    public static final long TICK_MILLIS = 200;
+
+    private static final int ATTEMPTS_MAX = 10;
+    private static final int DOMAIN_LENGTH_MAX = 200;
+
+    private final Replication replication;
+    private final ClusterRecords records;
+    private final MemberRecords attributes;
+    private final ClusterVersion version;
+    private final long selfId;
+    private volatile Candidacy candidacy = Candidacy.NONE;
+
+    LeaderPreference(Replication replication, ClusterRecords records, ClusterVersion version, Handover handover) {
+        this.replication = replication;
+        this.records = records;
+        this.attributes = new MemberRecords(records);
+        this.version = version;
+        this.selfId = replication.status().memberId();
+        replication.publishCandidacy(() -> handover.hasBegun() ? candidacy.unwilling() : candidacy);
+    }
+
+    /**
+     * Updates this member's candidacy. Call it every {@link #TICK_MILLIS}.
+     *
+     * @param canLead whether the member's replicas and disk are fit for a leader; called only if the cluster has a leader preference
+     */
+    public void tick(BooleanSupplier canLead) {
+        List<Member> members = replication.members();
+        if (members.size() == 1 || members.stream().allMatch(each -> attributes.rankOf(each.id()) == Rank.ORDINARY)) {
+            candidacy = Candidacy.NONE;
+            return;
+        }
+        MemberAttributes own = attributes.of(selfId);
+        Rank rank = attributes.rankOf(selfId);
+        boolean staysVoter = !own.draining() && !own.stopping() && (own.wish() == null || own.wish() == Role.VOTER);
+        candidacy = new Candidacy(
+                rank,
+                staysVoter && canLead.getAsBoolean(),
+                true,
+                members.stream()
+                        .anyMatch(each ->
+                                !each.learner() && attributes.rankOf(each.id()).isAbove(rank)),
+                records.get(MemberRecords.LEADER_DOMAIN)
+                        .map(SystemRecord::version)
+                        .orElse(0L));
+    }
+
+    Set<Long> arbiters() {
+        return replication.members().stream()
+                .map(Member::id)
+                .filter(id -> attributes.of(id).arbiter())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    String leaderDomain() {
+        return attributes.leaderDomain();
+    }
+
+    CompletableFuture<Void> setArbiter(long memberId, boolean arbiter) {
+        return (arbiter ? requireVersion("an arbiter") : CompletableFuture.<Void>completedFuture(null))
+                .thenCompose(supported -> change(memberId, known -> known.arbiter(arbiter), ATTEMPTS_MAX));
+    }
+
+    CompletableFuture<Void> setFailureDomain(long memberId, String domain) {
+        requireDomain(domain);
+        return change(memberId, known -> known.in(domain), ATTEMPTS_MAX);
+    }
+
+    CompletableFuture<Void> setLeaderDomain(String domain) {
+        requireDomain(domain);
+        return requireVersion("a leader domain")
+                .thenCompose(
+                        supported -> records.commit(SystemTxn.put(MemberRecords.LEADER_DOMAIN, Bytes.utf8(domain))))
+                .thenApply(applied -> null);
+    }
+
+    private static void requireDomain(String domain) {
+        if (domain.length() > DOMAIN_LENGTH_MAX || domain.chars().anyMatch(c -> c < ' ')) {
+            throw new IllegalArgumentException("a failure domain must have at most " + DOMAIN_LENGTH_MAX
+                    + " characters, and no control characters: " + Bytes.utf8(domain));
+        }
+    }
+
+    private CompletableFuture<Void> requireVersion(String feature) {
+        return ExceptionMapper.translated(version.reaches(0, 4)
+                .thenCompose(reached -> reached
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : failed(
+                                Kind.MEMBERSHIP,
+                                feature + " needs cluster version 0.4, but the cluster has " + version.current()
+                                        + "; upgrade every node, then run: node-agent upgrade finalize")));
+    }
+
+    private CompletableFuture<Void> change(long memberId, UnaryOperator<MemberAttributes> change, int attemptsLeft) {
+        if (attemptsLeft == 0) {
+            return failed(Kind.OVERLOADED, "too many concurrent changes of the member's attributes; retry");
+        }
+        return records.sync().thenCompose(synced -> {
+            if (replication.members().stream().noneMatch(member -> member.id() == memberId)) {
+                return failed(Kind.MEMBERSHIP, "the cluster has no member " + MemberRecords.hex(memberId));
+            }
+            return attributes
+                    .change(memberId, change)
+                    .thenCompose(changed -> changed
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : change(memberId, change, attemptsLeft - 1));
+        });
+    }
+
+    private static CompletableFuture<Void> failed(Kind kind, String message) {
+        return CompletableFuture.failedFuture(new DatastoreException(kind, message));
+    }
+}
