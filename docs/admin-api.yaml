@@ -342,6 +342,29 @@ paths:
           description: '`NOT_FOUND`: there is no such member.'
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/leader/domain:
+    post:
+      operationId: setLeaderDomain
+      tags: [Members]
+      summary: Keep the leader in a failure domain
+      description: Returns before leadership has moved. Needs cluster version 0.4.
+      x-access: operate
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LeaderDomain'}
+      responses:
+        '200':
+          description: The new leader domain.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LeaderDomain'}
+        '404':
+          $ref: '#/components/responses/Error'
+          description: '`NOT_FOUND`: the domain has no member other than arbiters.'
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/leader:
     post:
       operationId: transferLeadership
@@ -1853,6 +1876,10 @@ components:
         weight: {type: integer, format: int32}
         disk: {$ref: '#/components/schemas/Disk'}
         fsyncs: {$ref: '#/components/schemas/Fsyncs'}
+        leaderPreference:
+          type: string
+          enum: [arbiter, preferred]
+          description: '`preferred` for a member in the leader domain. Absent for an ordinary member.'
         draining: {type: boolean}
         copying:
           type: boolean
@@ -2162,6 +2189,13 @@ components:
         objection:
           type: string
           description: Why stopping the member is unsafe. Empty if it is safe.
+    LeaderDomain:
+      description: The failure domain in which the leader should be.
+      type: object
+      properties:
+        domain:
+          type: string
+          description: Empty for any domain.
     LeaderRequest:
       description: A request to transfer leadership.
       type: object
@@ -2622,6 +2656,9 @@ components:
           type: integer
           format: int32
           description: The time after which the cluster rolls the join back. Limited to the range 1 to 3600.
+        arbiter:
+          type: boolean
+          description: Whether the node joins as an arbiter. Needs cluster version 0.4.
     JoinGrant:
       description: The identity and credentials of a new member.
       type: object

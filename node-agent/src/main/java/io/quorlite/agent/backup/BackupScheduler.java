@@ -15,7 +15,6 @@ import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -142,10 +141,8 @@ public final class BackupScheduler implements AutoCloseable {
         BackupState state = BackupState.of(stored);
         ReplicationStatus raftStatus = store.status().replication();
         String self = hex(raftStatus.memberId());
-        List<String> members = store.members().stream()
-                .map(Member::id)
-                .map(BackupScheduler::hex)
-                .toList();
+        List<String> members =
+                BackupMembers.of(store).stream().map(BackupScheduler::hex).toList();
         Duration every = Duration.ofMillis(schedule.everyMillis());
         int failures = state.failure() == null ? 0 : state.failure().count();
         Elapsed times = times(state, self, members);

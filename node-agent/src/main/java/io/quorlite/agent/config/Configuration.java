@@ -149,6 +149,15 @@ public final class Configuration {
     }
 
     /**
+     * Returns whether the node is configured as an arbiter.
+     *
+     * @throws AgentException if the role is unknown
+     */
+    public boolean isArbiter() {
+        return choice(Key.ROLE, "auto", "arbiter").equals("arbiter");
+    }
+
+    /**
      * Returns the setting as an integer.
      *
      * @throws AgentException if it is not an integer or is less than {@code least}

@@ -44,6 +44,11 @@ public enum Key {
             "the target number of standbys, which can be promoted to replace a voter: 0 to 6"),
     FAILURE_DOMAIN(
             "cluster.failureDomain", "--failure-domain NAME", "", "this node's failure domain, such as a rack or site"),
+    ROLE(
+            "cluster.role",
+            "--role ROLE",
+            "auto",
+            "this node's role: auto, or arbiter for a voter that leads only until another voter can, and makes no automatic backups"),
     ELECTION_TIMEOUT(
             "raft.electionTimeout",
             "--election-timeout TIME",

@@ -278,7 +278,15 @@ public final class Admissions {
     private static Bytes attributes(CheckedRequest request, TokenRecord token, Optional<ExpectedMember> expected) {
         boolean learner = expected.map(ExpectedMember::learner).orElse(false);
         Role role = token.role() == null && learner ? Role.SPARE : token.role();
-        return new MemberAttributes(request.failureDomain(), request.weight(), Role.SPARE, role, true, false, false)
+        return new MemberAttributes(
+                        request.failureDomain(),
+                        request.weight(),
+                        Role.SPARE,
+                        role,
+                        true,
+                        false,
+                        false,
+                        request.arbiter())
                 .encode();
     }
 

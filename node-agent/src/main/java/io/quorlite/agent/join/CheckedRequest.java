@@ -37,7 +37,8 @@ record CheckedRequest(
         int weight,
         long clockMillis,
         long diskFreeBytes,
-        long timeoutMillis) {
+        long timeoutMillis,
+        boolean arbiter) {
     private static final int TEXT_LENGTH_MAX = 200;
     private static final int URLS_MAX = 16;
     private static final int TIMEOUT_SECONDS_MAX = 3600;
@@ -81,7 +82,8 @@ record CheckedRequest(
                     request.weight(),
                     request.clockMillis(),
                     request.diskFreeBytes(),
-                    1000L * Math.max(1, Math.min(request.timeoutSeconds(), TIMEOUT_SECONDS_MAX)));
+                    1000L * Math.max(1, Math.min(request.timeoutSeconds(), TIMEOUT_SECONDS_MAX)),
+                    request.arbiter());
         } catch (IllegalArgumentException | CertificateException e) {
             throw new AgentException(
                     ExitCode.USAGE, "BAD_REQUEST", "The join request is malformed: " + e.getMessage(), "");

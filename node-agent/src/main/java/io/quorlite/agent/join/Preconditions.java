@@ -10,6 +10,7 @@ import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
+import io.quorlite.roles.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The checks that the leader runs on a join request, in this order: token, version, name and address, quorum, clock
+ * The checks that the leader runs on a join request, in this order: token, version, role, name and address, quorum, clock
  * skew, disk space. The checks change nothing, so the operator can fix the cause of a rejection and retry with the same
  * token.
  */
@@ -67,6 +68,9 @@ final class Preconditions {
     void require(CheckedRequest request, TokenRecord token, long memberId) {
         requireUsableToken(token, memberId, request);
         requireVersion(request.version());
+        if (request.arbiter()) {
+            requireArbiterAllowed(token);
+        }
         requireUniqueNameAndAddress(request, memberId);
         requireQuorum();
         requireClock(request.clockMillis());
@@ -150,6 +154,25 @@ final class Preconditions {
                     minors < 0
                             ? "Install node-agent " + version + " on this host."
                             : "Finalize the upgrade first: " + Suggestion.on("a member", "upgrade finalize"));
+        }
+    }
+
+    private void requireArbiterAllowed(TokenRecord token) {
+        if (!clusterVersion.isAtLeast(0, 4)) {
+            throw new AgentException(
+                    ExitCode.VERSION_SKEW,
+                    "VERSION_SKEW",
+                    "An arbiter needs cluster version 0.4, but the cluster has " + clusterVersion.current() + ".",
+                    "Upgrade every node, then finalize the upgrade: " + Suggestion.on("a member", "upgrade finalize"));
+        }
+        Role role = token.role();
+        if (role != null && role != Role.VOTER) {
+            throw new AgentException(
+                    ExitCode.TOKEN,
+                    "TOKEN_ROLE",
+                    "Token " + token.id() + " is for a " + role.name().toLowerCase(Locale.ROOT)
+                            + ", but an arbiter is a voter.",
+                    "Create a token without --role: " + Suggestion.on("a member", "add-node"));
         }
     }
 

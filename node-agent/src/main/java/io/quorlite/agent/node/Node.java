@@ -165,10 +165,20 @@ final class Node implements AutoCloseable {
                         () -> Security.exportCa(security, store)));
         AutoCompaction compaction =
                 register(components, AutoCompaction.start(store, HistoryRetention.of(configuration)));
+        NodeRecord known =
+                security == null ? null : new NodeRecord(settings.name(), settings.adminAdvertise(), Version.current());
+        Registration registration = register(components, new Registration(store, known, configuration));
         RunningConfiguration running = new RunningConfiguration(
                 configuration,
                 reloader,
-                reloadableSettings(store, security, backupScheduler, continuous, compaction, settings.dataDirectory()));
+                reloadableSettings(
+                        store,
+                        security,
+                        backupScheduler,
+                        continuous,
+                        compaction,
+                        registration,
+                        settings.dataDirectory()));
         BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), backupScheduler::settings);
         ActivityLog activity = register(
                 components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
@@ -194,9 +204,6 @@ final class Node implements AutoCloseable {
             JoinReconciler joining = register(components, security.joinReconciler(store, admissions));
             joining.start();
             admin.listen(settings.listenAdmin(), security.certificates().tls(), security::caller);
-            NodeRecord known = new NodeRecord(settings.name(), settings.adminAdvertise(), Version.current());
-            String domain = settings.failureDomain();
-            register(components, Registration.start(store, known, domain.isEmpty() ? null : domain));
         }
         // open the Unix socket last, so that a client that can connect knows that all components have started
         admin.listen(folder.adminSocket());
@@ -219,10 +226,13 @@ final class Node implements AutoCloseable {
             BackupScheduler backupScheduler,
             ContinuousBackup continuous,
             AutoCompaction compaction,
+            Registration registration,
             Path dataDirectory) {
         Map<Key, Consumer<Configuration>> changeable = new EnumMap<>(Key.class);
         changeable.put(Key.LOG_LEVEL, AgentLogging::setLevel);
         changeable.put(Key.LOG_FORMAT, AgentLogging::setFormat);
+        changeable.put(Key.ROLE, settings -> registration.settings(settings));
+        changeable.put(Key.FAILURE_DOMAIN, settings -> registration.settings(settings));
         changeable.put(Key.QUOTA, settings -> store.quotaBytes(settings.size(Key.QUOTA)));
         changeable.put(Key.SQL_QUOTA, settings -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings)));
         if (security != null) {

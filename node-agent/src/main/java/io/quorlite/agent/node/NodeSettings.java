@@ -72,6 +72,7 @@ public record NodeSettings(
         long logTailEntries,
         RoleTargets targets,
         String failureDomain,
+        boolean arbiter,
         TokenSettings tokens,
         Duration certificateLifetime) {
     public static final int CLIENT_PORT = 2379;
@@ -162,6 +163,7 @@ public record NodeSettings(
                 config.number(Key.LOG_TAIL_ENTRIES, 0),
                 targets(config),
                 config.text(Key.FAILURE_DOMAIN),
+                config.isArbiter(),
                 tokens(config),
                 config.duration(Key.CERTIFICATE_LIFETIME));
     }

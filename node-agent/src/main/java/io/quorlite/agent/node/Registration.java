@@ -1,6 +1,8 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.Key;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.join.AttributeRecords;
 import io.quorlite.datastore.Datastore;
@@ -11,7 +13,9 @@ import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes this node's admin API address, version and failure domain in the replicated cluster metadata, retrying on a
- * background thread until that succeeds.
+ * Publishes this node's admin API address, version, failure domain and arbiter role in the replicated cluster metadata, retrying on a
+ * background thread until that succeeds. Thread-safe.
  */
 final class Registration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
@@ -28,25 +32,41 @@ final class Registration implements AutoCloseable {
     private static final long CALL_SECONDS = 5;
 
     private final Datastore store;
-    private final NodeRecord nodeRecord;
-    private final @Nullable String failureDomain;
-    private final Thread thread = DaemonThreads.create("registration", this::run);
+    private final @Nullable NodeRecord nodeRecord;
 
-    private Registration(Datastore store, NodeRecord nodeRecord, @Nullable String failureDomain) {
-        this.store = store;
-        this.nodeRecord = nodeRecord;
-        this.failureDomain = failureDomain;
-    }
+    // One queued task is enough, because a task reads the newest configuration. The thread exits when it is idle.
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1),
+            DaemonThreads.named("registration"),
+            new ThreadPoolExecutor.DiscardPolicy());
+    private volatile Configuration configuration;
+    private volatile boolean awaitsFinalize;
 
     /**
-     * Starts the registration thread.
+     * Starts publishing.
      *
-     * @param failureDomain null to leave the recorded failure domain unchanged
+     * @param nodeRecord null for a node without an admin port
      */
-    static Registration start(Datastore store, NodeRecord nodeRecord, @Nullable String failureDomain) {
-        Registration registration = new Registration(store, nodeRecord, failureDomain);
-        registration.thread.start();
-        return registration;
+    Registration(Datastore store, @Nullable NodeRecord nodeRecord, Configuration configuration) {
+        this.store = store;
+        this.nodeRecord = nodeRecord;
+        this.configuration = configuration;
+        store.version().listen(() -> {
+            if (awaitsFinalize) {
+                thread.execute(this::run);
+            }
+        });
+        thread.execute(this::run);
+    }
+
+    /** Publishes the node's changed settings. */
+    void settings(Configuration changed) {
+        configuration = changed;
+        thread.execute(this::run);
     }
 
     private void run() {
@@ -59,29 +79,42 @@ final class Registration implements AutoCloseable {
         }
     }
 
-    /**
-     * Tries once to publish this node's {@link NodeRecord} and failure domain in the cluster metadata. Returns false if
-     * the attempt should be retried.
-     */
+    /** Tries once to publish the {@link NodeRecord} and the settings. Returns false if the attempt should be retried. */
     private boolean tryRegister() throws InterruptedException {
         SystemRecords records = store.system();
-        long id = store.status().replication().memberId();
+        long id = store.recentReplication().memberId();
         boolean member = store.members().stream().anyMatch(one -> one.id() == id);
         if (!member) {
             return store.terminated().isDone(); // retry later: a node must not publish its record before it is a member
         }
         try {
             records.sync().get(CALL_SECONDS, TimeUnit.SECONDS);
-            if (!committed(records, NodeRecord.recordName(id), nodeRecord.encode())) {
+            if (nodeRecord != null && !committed(records, NodeRecord.recordName(id), nodeRecord.encode())) {
                 return false;
             }
-            if (failureDomain != null) {
-                new AttributeRecords(records).change(id, known -> known.in(failureDomain));
+            Configuration current = configuration;
+            String domain = current.text(Key.FAILURE_DOMAIN);
+            if (!domain.isEmpty()) {
+                new AttributeRecords(records).change(id, known -> known.in(domain));
             }
+            publishRole(id, current.isArbiter());
             return true;
         } catch (ExecutionException | TimeoutException | AgentException e) {
-            LOG.debug("cannot record this node's admin address and version in the cluster yet; retrying", e);
+            LOG.debug("cannot record this node's admin address, version and settings in the cluster yet; retrying", e);
             return store.terminated().isDone();
+        }
+    }
+
+    private void publishRole(long id, boolean arbiter)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        awaitsFinalize = arbiter; // set before the version is read, so that no change of the version is missed
+        if (arbiter && !store.version().reaches(0, 4).get(CALL_SECONDS, TimeUnit.SECONDS)) {
+            LOG.warn(
+                    "cluster.role is arbiter, but that needs cluster version 0.4, so this node is an ordinary member for now."
+                            + " Upgrade every node, then run: node-agent upgrade finalize");
+        } else if (arbiter != store.membership().arbiters().contains(id)) {
+            store.membership().setArbiter(id, arbiter).get(CALL_SECONDS, TimeUnit.SECONDS);
+            LOG.info(arbiter ? "this node is now an arbiter" : "this node is no longer an arbiter");
         }
     }
 
@@ -103,6 +136,6 @@ final class Registration implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        thread.shutdownNow();
     }
 }

@@ -218,7 +218,7 @@ public final class RunningNode {
         if (AgentLogging.isStructured()) {
             return;
         }
-        if (!settings.secured()) {
+        if (!settings.secured() && !settings.arbiter()) {
             out.printf("  try it:             etcdctl --endpoints=%s put greeting hello%n", endpoint);
             out.printf("  for Kubernetes:     kube-apiserver --etcd-servers=%s%n", url);
         }

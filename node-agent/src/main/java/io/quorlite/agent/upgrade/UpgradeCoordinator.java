@@ -231,9 +231,10 @@ final class UpgradeCoordinator {
         try {
             ClusterStatus status = status();
             Optional<String> successor = status.members().stream()
-                    .filter(member -> member.isVoter() && member.isHealthy() && !member.leader())
-                    .max(Comparator.comparing(
-                            member -> Readiness.release(member.version()).orElse(Release.FIRST)))
+                    .filter(member -> member.isVoter() && member.isHealthy() && !member.leader() && !member.isArbiter())
+                    .max(Comparator.comparing((MemberStatus member) ->
+                                    Readiness.release(member.version()).orElse(Release.FIRST))
+                            .thenComparing(MemberStatus::isPreferred))
                     .map(MemberStatus::name);
             if (self.equals(status.leader()) && successor.isPresent()) {
                 var unused = node.call("POST", "/v1/leader", Map.of("to", successor.get()), CALL_TIMEOUT);

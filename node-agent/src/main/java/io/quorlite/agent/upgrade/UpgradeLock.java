@@ -7,6 +7,7 @@ import io.quorlite.etcd.proto.rpc.LeaseGrantRequest;
 import io.quorlite.etcd.proto.rpc.LeaseRevokeRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveResponse;
+import io.quorlite.internal.membership.UpgradeLease;
 import java.time.Duration;
 import java.util.OptionalInt;
 
@@ -16,13 +17,13 @@ import java.util.OptionalInt;
  * node runs. Not thread-safe.
  */
 final class UpgradeLock implements AutoCloseable {
-    private static final long LEASE = 0x71756f7275706772L;
+    private static final long LEASE = UpgradeLease.ID;
 
     /**
      * The modulus that encodes the lock's holder. The lock is an etcd lease, and its granted TTL in seconds, modulo
      * this number, is the holder's index in the member list.
      */
-    private static final int NODES_MAX = 100;
+    private static final int NODES_MAX = UpgradeLease.NODES_MAX;
 
     private final EtcdConnection node;
     private final int nodeIndex;

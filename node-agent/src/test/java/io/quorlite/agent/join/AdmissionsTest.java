@@ -68,6 +68,30 @@ class AdmissionsTest {
     }
 
     @Test
+    void admitsArbiterUnlessTokenIsForALearner() {
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
+        n2.arbiter = true;
+        JoinToken standby =
+                cluster.token(new JoinTokens.CreateRequest(JoinTokens.TTL, 1, Role.STANDBY, null, "", "n1"));
+
+        refused(() -> n2.join(standby), ExitCode.TOKEN, "is for a standby, but an arbiter is a voter");
+        assertThat(attributes(n2.join(cluster.token()).invitation().memberId()).arbiter())
+                .isTrue();
+    }
+
+    @Test
+    void rejectsArbiterBeforeUpgradeIsFinalized() {
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
+        n2.arbiter = true;
+        cluster.version("0.3");
+
+        refused(
+                () -> n2.join(cluster.token()),
+                ExitCode.VERSION_SKEW,
+                "An arbiter needs cluster version 0.4, but the cluster has 0.3");
+    }
+
+    @Test
     void tokenSetsRequestedRoleOfJoiningNode() {
         JoinToken token = cluster.token(new JoinTokens.CreateRequest(
                 Duration.ofMinutes(5), 1, Role.STANDBY, null, "for the second rack", "n1"));
@@ -328,7 +352,8 @@ class AdmissionsTest {
         refused(() -> cluster.joiningNode("n2", "10.0.0.12").join(token), ExitCode.USAGE, "is malformed");
         refused(
                 () -> cluster.admissions.admit(
-                        new JoinRequest(null, null, null, null, null, null, null, null, null, 0, 0, 0, 0), "10.0.0.12"),
+                        new JoinRequest(null, null, null, null, null, null, null, null, null, 0, 0, 0, 0, false),
+                        "10.0.0.12"),
                 ExitCode.USAGE,
                 "is missing");
     }

@@ -93,6 +93,7 @@ final class JoinFixture implements ClusterState {
         final String address;
         String version = "1.4.0";
         long clockAheadMillis;
+        boolean arbiter;
         long diskFreeBytes = DATABASE_BYTES * 2;
 
         private JoiningNode(String name, String address) {
@@ -115,7 +116,8 @@ final class JoinFixture implements ClusterState {
                         3,
                         now.instant().toEpochMilli() + clockAheadMillis,
                         diskFreeBytes,
-                        60);
+                        60,
+                        arbiter);
             } catch (CertificateException e) {
                 throw new AssertionError(e);
             }

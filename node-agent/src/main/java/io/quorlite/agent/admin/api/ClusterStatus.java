@@ -171,5 +171,8 @@ public record ClusterStatus(
      *
      * @param code a stable identifier for scripts, starting with {@code W-}
      */
-    public record Warning(String code, String text) {}
+    public record Warning(String code, String text) {
+        /** The code of the warning that an arbiter's heap limits the cluster's keys. */
+        public static final String ARBITER_HEAP = "W-ARBITER-HEAP";
+    }
 }

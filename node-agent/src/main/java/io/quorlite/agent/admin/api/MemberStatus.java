@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param message a one-sentence description for operators
  * @param disk the space on the disk of the member's data directory
  * @param fsyncs the recent fsyncs of the member's Raft log
+ * @param leaderPreference {@code arbiter}, {@code preferred} for a member in the leader domain, or null for any other member
  */
 public record MemberStatus(
         String id,
@@ -40,7 +41,8 @@ public record MemberStatus(
         @Nullable Boolean copying,
         String message,
         NodeStatus.@Nullable Disk disk,
-        @Nullable Fsyncs fsyncs) {
+        @Nullable Fsyncs fsyncs,
+        @Nullable String leaderPreference) {
     /**
      * Returns a copy of this status that uses {@code recordedVersion} if the member's version is unknown.
      *
@@ -70,11 +72,30 @@ public record MemberStatus(
                 copying,
                 message,
                 disk,
-                fsyncs);
+                fsyncs,
+                leaderPreference);
     }
 
     public boolean isVoter() {
         return role.equals("voter");
+    }
+
+    public boolean isArbiter() {
+        return "arbiter".equals(leaderPreference);
+    }
+
+    public boolean isPreferred() {
+        return "preferred".equals(leaderPreference);
+    }
+
+    /** Returns the role for tables, in which a voting arbiter is called an arbiter. */
+    public String roleText() {
+        return !isArbiter() ? role : isVoter() ? "arbiter" : role + " (arbiter)";
+    }
+
+    /** Returns the client URLs for tables. An arbiter's URLs are omitted, because clients should not use them. */
+    public String clientUrlsText() {
+        return isArbiter() ? "-" : String.join(",", clientUrls);
     }
 
     public boolean isHealthy() {

@@ -99,6 +99,7 @@ public final class AdminRoutes {
                 .add("GET", "/v1/members/{id}/stop", Access.READ, leader.onAnyMember(members::checkStop))
                 .add("POST", "/v1/members/{id}/weight", Access.OPERATE, leader.onAnyMember(members::weight))
                 .add("POST", "/v1/leader", Access.OPERATE, leader.onAnyMember(members::moveLeader))
+                .add("POST", "/v1/leader/domain", Access.OPERATE, members::leaderDomain)
                 .add("POST", "/v1/compact", Access.OPERATE, request -> compact())
                 .add("POST", RevisionRoute.PATH, Access.OPERATE, new RevisionRoute(node.store())::handle)
                 .add("POST", EventsCleanup.PATH, Access.OPERATE, new EventsCleanup(node.store())::handle)

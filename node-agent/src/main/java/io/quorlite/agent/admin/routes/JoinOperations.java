@@ -83,6 +83,11 @@ final class JoinOperations {
         if (word == null || word.equalsIgnoreCase("auto")) {
             return null;
         }
+        if (word.equalsIgnoreCase("arbiter")) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "an arbiter needs no special token: omit --role here, and add --role arbiter to the join command");
+        }
         try {
             return Role.valueOf(word.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {

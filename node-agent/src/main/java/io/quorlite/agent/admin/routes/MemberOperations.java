@@ -8,6 +8,7 @@ import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.admin.status.LocalNode;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.error.Suggestion;
 import io.quorlite.agent.join.AttributeRecords;
 import io.quorlite.agent.join.PendingJoin;
 import io.quorlite.agent.join.PendingJoins;
@@ -25,7 +26,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +70,9 @@ final class MemberOperations {
 
     record MoveLeaderRequest(@Nullable String to) {}
 
+    /** @param domain the failure domain in which the leader should be; empty for any */
+    record LeaderDomain(@Nullable String domain) {}
+
     record WeightRequest(int weight) {}
 
     // ---- removal
@@ -105,11 +111,28 @@ final class MemberOperations {
         Member target = member(request.parameter("id"));
         long ownId = store.recentReplication().memberId();
         guard.require(QuorumGuard.Action.REMOVE, target, request.flag("force"));
+        if (!request.flag("force")) {
+            requireOrdinaryMemberRemains(target);
+        }
         joiningNodes.cancel(target.id());
         require(orders.remove(target.id(), request.flag("force")), QuorumGuard.Action.REMOVE, target);
         DatastoreWaits.waitUntil(
                 () -> target.id() == ownId || find(NodeRecord.hex(target.id())).isEmpty(), LOST_RESPONSE_WAIT);
         return result(target, "removed");
+    }
+
+    private void requireOrdinaryMemberRemains(Member removed) {
+        Set<Long> arbiters = node.members().arbiters();
+        if (!arbiters.isEmpty()
+                && !arbiters.contains(removed.id())
+                && store.members().size() == arbiters.size() + 1) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    "ONLY_ARBITERS",
+                    "Refused: without " + removed.name()
+                            + ", only arbiters would remain, and one of them would lead permanently.",
+                    "Add another node first: node-agent add-node. To override: --force");
+        }
     }
 
     /** Waits for a removal or demotion. */
@@ -256,6 +279,13 @@ final class MemberOperations {
                     "Refused: " + target.name() + " is not a voter and cannot become the leader.",
                     "Promote it first: node-agent promote " + target.name());
         }
+        if (target != null && node.members().arbiters().contains(target.id()) && target.id() != leaderId()) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    "ARBITER",
+                    "Refused: " + target.name() + " is an arbiter, and would transfer leadership again at once.",
+                    "To make it an ordinary voter: " + Suggestion.on(target.name(), "config set cluster.role=auto"));
+        }
         long from = leaderId();
         if (target != null && target.id() == from) {
             return moved(target.name(), target.name());
@@ -275,6 +305,30 @@ final class MemberOperations {
             return leader.get() != 0 && leader.get() != from;
         });
         return moved(name(from), name(leader.get()));
+    }
+
+    /** Sets the leader domain. Does not wait for the transfer, which follows after a voter in that domain has been healthy for a while. */
+    Object leaderDomain(AdminRequest request) throws InterruptedException {
+        String domain =
+                Objects.requireNonNullElse(request.body(LeaderDomain.class).domain(), "");
+        var unused = DatastoreWaits.awaitResult(node.records().sync(), "reading the members' failure domains");
+        List<String> known = store.members().stream()
+                .map(member -> attributes.of(member.id()))
+                .filter(member -> !member.arbiter() && !member.failureDomain().isEmpty())
+                .map(MemberAttributes::failureDomain)
+                .distinct()
+                .sorted()
+                .toList();
+        if (!domain.isEmpty() && !known.contains(domain)) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "NOT_FOUND",
+                    "No node that can stay the leader is in the failure domain '" + domain + "'."
+                            + (known.isEmpty() ? "" : " Domains: " + String.join(", ", known)),
+                    "To set a node's domain: " + Suggestion.on("that node", "config set cluster.failureDomain=NAME"));
+        }
+        DatastoreWaits.awaitResult(node.members().setLeaderDomain(domain), "setting the leader domain");
+        return new LeaderDomain(domain);
     }
 
     private static Map<String, Object> moved(String from, String to) {

@@ -12,6 +12,7 @@ import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DurationText;
 import io.quorlite.datastore.DatabaseStatus;
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.replication.Member;
 import java.time.Duration;
@@ -56,7 +57,8 @@ final class ClusterSummary {
             Member member,
             MemberAttributes attributes,
             @Nullable NodeRecord nodeRecord,
-            boolean damaged) {}
+            boolean damaged,
+            Rank rank) {}
 
     /** A certificate's validity period. */
     record Validity(Instant begin, Instant end) {
@@ -274,7 +276,8 @@ final class ClusterSummary {
                 progress != null && progress.copying(),
                 health.message(),
                 status == null ? null : status.disk(),
-                status == null ? null : status.fsyncs());
+                status == null ? null : status.fsyncs(),
+                known.rank() == Rank.ORDINARY ? null : known.rank().name().toLowerCase(Locale.ROOT));
     }
 
     /**

@@ -19,6 +19,8 @@ import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreStatus;
 import io.quorlite.disk.DiskStatus;
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
+import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.members.Alarm;
 import io.quorlite.members.Alarms;
@@ -187,10 +189,12 @@ public final class StatusSource implements AutoCloseable {
         List<ClusterSummary.KnownMember> known = new ArrayList<>();
         Map<Long, CompletableFuture<ClusterSummary.MemberResponse>> pending = new HashMap<>();
         Set<Long> corrupt = corruptMembers();
+        String leaderDomain = node.members().leaderDomain();
         for (Member member : node.members().all()) {
             NodeRecord nodeRecord = nodeRecord(member.id());
+            MemberAttributes own = attributes.of(member.id());
             known.add(new ClusterSummary.KnownMember(
-                    member, attributes.of(member.id()), nodeRecord, corrupt.contains(member.id())));
+                    member, own, nodeRecord, corrupt.contains(member.id()), Rank.of(own, leaderDomain)));
             if (NodeRecord.hex(member.id()).equals(local.id())) {
                 responses.put(member.id(), ClusterSummary.MemberResponse.of(local));
             } else {
@@ -206,11 +210,10 @@ public final class StatusSource implements AutoCloseable {
         pending.forEach((id, response) -> responses.put(id, response.join()));
         Instant now = Instant.now();
         ClusterVersion version = node.store().version();
-        return BackupWarnings.withContinuous(
-                        ClusterSummary.of(
-                                local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now),
-                        ContinuousStatus.of(node.records(), now),
-                        now)
+        ClusterStatus summary =
+                ClusterSummary.of(local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now);
+        return BackupWarnings.withContinuous(summary, ContinuousStatus.of(node.records(), now), now)
+                .withWarnings(LeaderWarnings.of(summary.members(), responses.values(), leaderDomain))
                 .withWarnings(ExternalCertificateReport.warnings(node.records(), now))
                 .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }

@@ -1,5 +1,6 @@
 package io.quorlite.agent.backup.continuous;
 
+import io.quorlite.agent.backup.BackupMembers;
 import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.mvcc.Bytes;
@@ -67,8 +68,13 @@ final class NodeCheck {
     }
 
     private UnaryOperator<UploadState> check(UploadState shared, boolean uploading) throws IOException {
-        context.key().requireFileUnchanged();
+        boolean exempt =
+                BackupMembers.isExempt(context.store()); // an arbiter needs neither the target nor the passphrase
+        if (!exempt) {
+            context.key().requireFileUnchanged();
+        }
         if (!uploading
+                && !exempt
                 && System.nanoTime() - targetCheckNanos >= 0
                 && context.claim().check(shared) != null) {
             context.key()

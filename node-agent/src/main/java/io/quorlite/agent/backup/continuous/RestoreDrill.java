@@ -1,5 +1,6 @@
 package io.quorlite.agent.backup.continuous;
 
+import io.quorlite.agent.backup.BackupMembers;
 import io.quorlite.agent.backup.continuous.UploadState.Base;
 import io.quorlite.agent.backup.continuous.UploadState.Progress;
 import io.quorlite.agent.config.DurationText;
@@ -81,7 +82,7 @@ public final class RestoreDrill {
         this.threads = threads;
     }
 
-    /** Starts a drill if one is due and this member is a follower or alone. The first member to record its start runs the drill. */
+    /** Starts a drill if one is due and this member is a follower, or the only member that makes backups. The first member to record its start runs the drill. */
     void tick(UploadState shared) {
         Duration interval = context.settings().drill();
         if (interval == null) {
@@ -102,8 +103,9 @@ public final class RestoreDrill {
         long pause = state.provenMillis() == state.startedMillis()
                 ? interval.toMillis()
                 : Math.min(interval.toMillis(), RETRY_MAX.toMillis());
-        boolean eligible =
-                !store.recentReplication().isLeader() || store.members().size() == 1;
+        boolean eligible = !BackupMembers.isExempt(store)
+                && (!store.recentReplication().isLeader()
+                        || BackupMembers.of(store).size() == 1);
         if (eligible
                 && steady - startedSteadyMillis >= pause
                 && shared.base() != null
@@ -136,6 +138,13 @@ public final class RestoreDrill {
      * @throws AgentException if the drill cannot start or fails
      */
     Proof run() throws IOException, InterruptedException {
+        if (BackupMembers.isExempt(store)) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "ARBITER",
+                    "Cannot run a drill on " + context.node() + ": it is an arbiter.",
+                    "Run it on another node.");
+        }
         DatastoreWaits.awaitResult(store.system().sync(), "reading the state of the backup");
         var unused = DatastoreWaits.waitUntil(() -> progress().base() != null, UPLOAD_WAIT);
         Base base = progress().base();

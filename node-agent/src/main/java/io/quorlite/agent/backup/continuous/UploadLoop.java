@@ -1,5 +1,6 @@
 package io.quorlite.agent.backup.continuous;
 
+import io.quorlite.agent.backup.BackupMembers;
 import io.quorlite.agent.backup.continuous.UploadState.Base;
 import io.quorlite.agent.backup.continuous.UploadState.Holder;
 import io.quorlite.agent.backup.continuous.UploadState.Progress;
@@ -8,7 +9,6 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.replication.Member;
 import io.quorlite.system.SystemRecord;
 import java.time.Duration;
 import java.util.Comparator;
@@ -220,8 +220,7 @@ final class UploadLoop {
     /** Returns the members in the order in which they take over. The leader comes last, because it is the busiest member. */
     private List<String> candidates() {
         long leader = store.recentReplication().leaderId();
-        return store.members().stream()
-                .map(Member::id)
+        return BackupMembers.of(store).stream()
                 .sorted(Comparator.<Long, Boolean>comparing(id -> id == leader).thenComparing(Long::compareUnsigned))
                 .map(UploadLoop::hex)
                 .toList();

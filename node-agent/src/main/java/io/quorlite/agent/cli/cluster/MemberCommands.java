@@ -144,17 +144,50 @@ public final class MemberCommands {
         return ExitCode.OK;
     }
 
-    @Command(name = "move-leader", description = "Transfers leadership to another node.")
+    @Command(
+            name = "move-leader",
+            description = "Transfers leadership to another node, or keeps it in a failure domain.")
     public static final class MoveLeader extends MemberCommand {
         @Parameters(
                 index = "0",
                 arity = "0..1",
                 paramLabel = "NODE",
-                description = "The new leader (default: the most up-to-date voter).")
+                description =
+                        "The new leader (default: the most suitable voter). A transfer out of the leader domain stays in effect for ten minutes.")
         @Nullable String node;
+
+        @Option(
+                names = "--domain",
+                paramLabel = "NAME",
+                description = "From now on, keep the leader in this failure domain whenever a voter there is healthy.")
+        @Nullable String domain;
+
+        @Option(names = "--any-domain", description = "Undo --domain.")
+        boolean anyDomain;
+
+        private ExitCode setDomain(String name) {
+            String reply =
+                    AdminClients.open(this).call("POST", "/v1/leader/domain", Map.of("domain", name), timeout(LIMIT));
+            if (global.output.isMachine()) {
+                Output.reply(out(), global.output, "LeaderDomain", reply);
+            } else if (global.output != OutputForm.QUIET) {
+                out().println(
+                                name.isEmpty()
+                                        ? "The leader may be in any failure domain."
+                                        : "The leader domain is " + name
+                                                + ". A voter there takes over after it has been healthy for 10 s.");
+            }
+            return ExitCode.OK;
+        }
 
         @Override
         public ExitCode execute() {
+            if ((node == null ? 0 : 1) + (domain == null ? 0 : 1) + (anyDomain ? 1 : 0) > 1) {
+                throw new AgentException(ExitCode.USAGE, "give only one of NODE, --domain and --any-domain");
+            }
+            if (domain != null || anyDomain) {
+                return setDomain(domain == null ? "" : domain);
+            }
             AdminClient client = AdminClients.open(this);
             Object body = node == null ? Map.of() : Map.of("to", node);
             Leader moved = Json.read(client.call("POST", "/v1/leader", body, timeout(LIMIT)), Leader.class);

@@ -31,7 +31,7 @@ public final class MembersCommand extends AgentCommand {
                 ? new TextTable("ID", "NODE", "ROLE", "STATE", "PEER", "CLIENT", "ADMIN", "DOMAIN", "WEIGHT")
                 : new TextTable("ID", "NODE", "ROLE", "STATE", "PEER");
         for (MemberStatus member : status.members()) {
-            String role = member.role() + (member.leader() ? " (leader)" : "");
+            String role = member.roleText() + (member.leader() ? " (leader)" : "");
             if (wide) {
                 table.row(
                         member.id(),
@@ -39,7 +39,7 @@ public final class MembersCommand extends AgentCommand {
                         role,
                         member.state(),
                         member.peerAddress(),
-                        String.join(",", member.clientUrls()),
+                        member.clientUrlsText(),
                         member.adminAddress() == null ? "-" : member.adminAddress(),
                         member.failureDomain() == null || member.failureDomain().isEmpty()
                                 ? "-"

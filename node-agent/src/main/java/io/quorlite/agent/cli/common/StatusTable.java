@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the cluster's status as text. Does no I/O. */
@@ -28,6 +29,7 @@ public final class StatusTable {
         StringBuilder text = new StringBuilder();
         text.append(headline(status, colours)).append('\n');
         text.append(members(status, wide, now));
+        text.append(leaderPreference(status));
         text.append(databases(status.databases(), status.sqlRoom(), wide));
         text.append(continuousBackup(status.continuousBackup()));
         if (!wide) {
@@ -132,6 +134,49 @@ public final class StatusTable {
         return voters + (voters == 1 ? " voter tolerates" : " voters tolerate") + " 0 failures";
     }
 
+    /**
+     * Returns lines that name the leader domain and, in a cluster with an arbiter, the endpoints for clients. In both cases a line says which
+     * failures the cluster tolerates. Returns an empty string if the cluster has no leader preference.
+     */
+    public static String leaderPreference(ClusterStatus status) {
+        List<MemberStatus> members = status.members();
+        if (members.stream().allMatch(member -> member.leaderPreference() == null)) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder(tolerated(status));
+        members.stream()
+                .filter(MemberStatus::isPreferred)
+                .findFirst()
+                .ifPresent(member -> text.append("leader domain: " + member.failureDomain() + "\n"));
+        List<String> endpoints = members.stream()
+                .filter(member -> !member.isArbiter())
+                .flatMap(member -> member.clientUrls().stream().limit(1))
+                .toList();
+        if (!endpoints.isEmpty() && members.stream().anyMatch(MemberStatus::isArbiter)) {
+            text.append("client endpoints: " + String.join(",", endpoints) + "\n");
+        }
+        return text.toString();
+    }
+
+    /** Returns a line with the voters that may fail, and the failure domains whose loss would cost the quorum. */
+    private static String tolerated(ClusterStatus status) {
+        if (!status.ha()) {
+            return ""; // the headline says why
+        }
+        List<MemberStatus> voters = status.members().stream()
+                .filter(member -> member.isVoter() && !member.state().equals("down"))
+                .toList();
+        TreeMap<String, Integer> byDomain = new TreeMap<>();
+        voters.forEach(voter -> byDomain.merge(Objects.requireNonNullElse(voter.failureDomain(), ""), 1, Integer::sum));
+        boolean allKnown = byDomain.remove("") == null;
+        byDomain.values().removeIf(count -> count <= status.faultTolerance());
+        String domains = byDomain.isEmpty()
+                ? allKnown ? ", or of any one failure domain" : ""
+                : ", but not of the failure domain " + String.join(" or ", byDomain.keySet());
+        return "tolerates the loss of any " + status.faultTolerance() + " of "
+                + String.join(", ", voters.stream().map(MemberStatus::name).toList()) + domains + "\n";
+    }
+
     /** Returns the advice on how to reach high availability, to print after {@link #whyNotHighlyAvailable}. */
     public static String availabilityAdvice(ClusterStatus status, Path dataDirectory) {
         boolean tooFew = status.quorum().voters() < 3
@@ -160,7 +205,7 @@ public final class StatusTable {
                         : new TextTable("NODE", "ROLE", "STATE", "ADDRESS", "LAG", "DB", "CERT");
         for (MemberStatus member : status.members()) {
             String name = member.name() + (member.leader() ? " *" : "");
-            String role = member.role()
+            String role = member.roleText()
                     + (member.leader() ? " (leader)" : "")
                     + (Boolean.TRUE.equals(member.draining()) ? " (draining)" : "");
             String lag = orUnknown(member.lagEntries());
@@ -174,7 +219,7 @@ public final class StatusTable {
                         role,
                         state(member),
                         member.peerAddress(),
-                        String.join(",", member.clientUrls()),
+                        member.clientUrlsText(),
                         member.adminAddress() == null ? "-" : member.adminAddress(),
                         version,
                         lag,

@@ -20,6 +20,7 @@ import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.PkiDirectory;
 import io.quorlite.agent.sysinfo.HostChecks;
 import io.quorlite.agent.token.JoinToken;
+import io.quorlite.members.Release;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -216,6 +217,11 @@ public final class JoinCommand extends AgentCommand {
             throw e;
         }
         progress.done("version " + Version.current() + " is compatible with cluster " + grant.version(), "");
+        if (node.arbiter() && Release.of(grant.version()).orElse(Release.THIS).compareTo(new Release(0, 4)) < 0) {
+            err().println("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "
+                    + setup.name()
+                    + " is an ordinary member until you upgrade every node and run: node-agent upgrade finalize");
+        }
         new JoinTicket(grant.clusterId(), grant.memberId()).write(folder);
         setup.write();
         try (NodeSecurity security = NodeSecurity.open(pki, InstantSource.system())) {
@@ -255,7 +261,8 @@ public final class JoinCommand extends AgentCommand {
                 0,
                 millis,
                 folder.root().toFile().getUsableSpace(),
-                Math.toIntExact(Math.min(limit.toSeconds(), 3600)));
+                Math.toIntExact(Math.min(limit.toSeconds(), 3600)),
+                node.arbiter());
     }
 
     private static void cleanUp(DataFolder folder, PkiDirectory pki) throws IOException {

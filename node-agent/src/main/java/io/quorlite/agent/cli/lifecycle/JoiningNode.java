@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.ClusterStatus.Warning;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -226,7 +228,10 @@ final class JoiningNode {
 
     private void joined(ClusterStatus cluster, MemberStatus self, double seconds) throws IOException {
         JoinTicket.delete(folder);
-        progress.done("caught up, " + (self.isVoter() ? "promoted to voter" : "made a " + self.role()), "");
+        progress.done(
+                "caught up, " + (self.isVoter() ? "promoted to voter" : "made a " + self.role())
+                        + (self.isArbiter() ? " (arbiter)" : ""),
+                "");
         String availability = cluster.ha()
                 ? "HA: yes (tolerates " + cluster.faultTolerance()
                         + (cluster.faultTolerance() == 1 ? " failure)" : " failures)")
@@ -239,12 +244,23 @@ final class JoiningNode {
                 StatusTable.shortId(cluster.clusterId()),
                 seconds,
                 availability));
+        List<Warning> warnings = cluster.warnings().stream()
+                .filter(warning -> warning.code().equals(Warning.ARBITER_HEAP))
+                .toList();
+        StatusTable.leaderPreference(cluster).lines().forEach(progress::say);
+        warnings.forEach(warning -> progress.say("WARNING: " + warning.text()));
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");
         result.put("clusterId", cluster.clusterId());
         result.put("name", self.name());
         result.put("id", self.id());
         result.put("role", self.role());
+        if (self.isArbiter()) {
+            result.put("arbiter", true);
+        }
+        if (!warnings.isEmpty()) {
+            result.put("warnings", warnings);
+        }
         result.put("ha", cluster.ha());
         result.put("faultTolerance", cluster.faultTolerance());
         result.put("seconds", String.format(Locale.ROOT, "%.1f", seconds));

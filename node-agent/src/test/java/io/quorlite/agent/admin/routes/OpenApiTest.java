@@ -56,6 +56,7 @@ class OpenApiTest {
             entry("EventsCleanupRequest", EventsCleanupRequest.class),
             entry("IssueRequest", IssueRoute.IssueRequest.class),
             entry("JoinRequest", JoinRequest.class),
+            entry("LeaderDomain", MemberOperations.LeaderDomain.class),
             entry("LeaderRequest", MemberOperations.MoveLeaderRequest.class),
             entry("ShareSettingsRequest", ContinuousBackupRoutes.ShareRequest.class),
             entry("RoleRequest", MemberOperations.RoleRequest.class),

@@ -13,6 +13,7 @@ import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.backup.continuous.ContinuousStatus;
 import io.quorlite.agent.backup.continuous.ContinuousStatus.Drill;
 import io.quorlite.datastore.IndexMemory;
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
@@ -50,7 +51,11 @@ class ClusterSummaryTest {
     private void member(long id, boolean learner, MemberAttributes attributes) {
         Member member = new Member(id, "n" + id, new PeerAddress("10.0.0.1" + id, 2380), learner);
         known.add(new KnownMember(
-                member, attributes, new NodeRecord("n" + id, "10.0.0.1" + id + ":2382", "1.4.0"), id == damaged));
+                member,
+                attributes,
+                new NodeRecord("n" + id, "10.0.0.1" + id + ":2382", "1.4.0"),
+                id == damaged,
+                Rank.of(attributes, "")));
     }
 
     private void voters(int count) {
@@ -90,6 +95,43 @@ class ClusterSummaryTest {
                 index,
                 null,
                 impairments);
+    }
+
+    /** Returns the codes and texts of the warnings about three voters with these heaps, of which n3 is an arbiter. */
+    private List<String> leaderWarnings(long leader, String leaderDomain, long... heapMebibytes) {
+        known.clear();
+        voters(2);
+        member(3, false, MemberAttributes.NONE.arbiter(true));
+        for (int id = 1; id <= 3; id++) {
+            index = new IndexMemory(1 << 20, heapMebibytes[id - 1] << 20);
+            answers.put((long) id, MemberResponse.of(status(id, leader, 1_000, ENDS)));
+        }
+        ClusterStatus cluster = ClusterSummary.of(status(1, leader, 1_000, ENDS), known, answers, NOW);
+        return LeaderWarnings.of(cluster.members(), answers.values(), leaderDomain).stream()
+                .map(warning -> warning.code() + " " + warning.text())
+                .toList();
+    }
+
+    @Test
+    void warnsOnlyIfArbiterHasTheSmallestHeap() {
+        assertThat(leaderWarnings(1, "", 512, 256, 128))
+                .singleElement()
+                .asString()
+                .startsWith("W-ARBITER-HEAP the heap of the arbiter n3 limits");
+        assertThat(leaderWarnings(1, "", 512, 128, 128)).isEmpty();
+        assertThat(leaderWarnings(1, "", 512, 64, 128)).isEmpty();
+    }
+
+    @Test
+    void warnsIfArbiterLeadsOrLeaderDomainHasNoVoter() {
+        assertThat(leaderWarnings(3, "", 128, 128, 128))
+                .singleElement()
+                .asString()
+                .startsWith("W-ARBITER-LEADS");
+        assertThat(leaderWarnings(1, "site-a", 128, 128, 128))
+                .singleElement()
+                .asString()
+                .startsWith("W-LEADER-DOMAIN");
     }
 
     private static String hex(long id) {

@@ -23,6 +23,10 @@ class StatusTableTest {
             NOW.minusSeconds(7_300).toString(), 7_300L, "n2", "/b.db", 1L, 1L, 43_200L, null, false, null);
 
     private static MemberStatus voter(int number, boolean leader) {
+        return voter(number, leader, "", null);
+    }
+
+    private static MemberStatus voter(int number, boolean leader, String domain, @Nullable String preference) {
         return new MemberStatus(
                 "000000000000000" + number,
                 "n" + number,
@@ -40,13 +44,14 @@ class StatusTableTest {
                 1_000L,
                 0L,
                 NOW.plus(Duration.ofDays(364)).toString(),
-                "",
+                domain,
                 0,
                 false,
                 false,
                 "Healthy with 2 known peers",
                 null,
-                null);
+                null,
+                preference);
     }
 
     private static MemberStatus down(int number) {
@@ -72,6 +77,7 @@ class StatusTableTest {
                 false,
                 false,
                 "not reachable: connection refused",
+                null,
                 null,
                 null);
     }
@@ -123,6 +129,35 @@ class StatusTableTest {
                 "0.2",
                 sqlRoom,
                 null);
+    }
+
+    private static ClusterStatus withArbiterIn(String domain) {
+        return cluster(
+                1,
+                List.of(
+                        voter(1, true, "a", "preferred"),
+                        voter(2, false, "b", null),
+                        voter(3, false, domain, "arbiter")),
+                List.of(),
+                null);
+    }
+
+    @Test
+    void leavesArbiterOutOfClientEndpoints() {
+        assertThat(StatusTable.of(withArbiterIn("c"), true, NOW, Colours.OFF))
+                .containsPattern("n3 +arbiter")
+                .contains("leader domain: a\n", "client endpoints: https://10.0.0.11:2379,https://10.0.0.12:2379\n")
+                .doesNotContain("10.0.0.13:2379");
+    }
+
+    @Test
+    void saysWhetherLossOfAFailureDomainIsTolerated() {
+        assertThat(StatusTable.leaderPreference(withArbiterIn("c")))
+                .startsWith("tolerates the loss of any 1 of n1, n2, n3, or of any one failure domain\n");
+        assertThat(StatusTable.leaderPreference(withArbiterIn("b")))
+                .startsWith("tolerates the loss of any 1 of n1, n2, n3, but not of the failure domain b\n");
+        assertThat(StatusTable.leaderPreference(withArbiterIn("")))
+                .startsWith("tolerates the loss of any 1 of n1, n2, n3\n");
     }
 
     @Test
