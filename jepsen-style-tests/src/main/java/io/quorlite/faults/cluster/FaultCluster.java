@@ -45,6 +45,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
      * @param rate the maximum calls per second of all workers together
      * @param joining whether the cluster is created with {@code init} and {@code join}, which allows membership
      *     changes; it then uses TLS, so link faults are unavailable
+     * @param arbiter whether the last node is an arbiter with the small profile
      * @param javaOptions additional JVM options by node index; empty for none
      */
     public record Plan(
@@ -56,6 +57,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
             boolean clocks,
             int rate,
             boolean joining,
+            boolean arbiter,
             List<String> javaOptions) {
         public Plan {
             options = List.copyOf(options);
@@ -89,7 +91,8 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
                 ClientKeys keys = new ClientKeys(node.dataDirectory().resolve("pki"));
                 clients.add(new NodeClient(name(i), MembershipCommands.address(addresses, i), CLIENT_PORT, keys));
             }
-            joining = new MembershipCommands(plan.launcher(), plan.folder().resolve("logs"), nodes, addresses);
+            joining = new MembershipCommands(
+                    plan.launcher(), plan.folder().resolve("logs"), nodes, addresses, plan.arbiter());
         } else {
             joining = null;
             network = staticMembers();
@@ -126,6 +129,10 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         node.keepDataIn(disk == null ? dataParent : disk.path());
         if (i < plan.javaOptions().size()) {
             node.setEnvironment("NODE_AGENT_JAVA_OPTIONS", plan.javaOptions().get(i));
+        }
+        if (plan.arbiter() && i == plan.nodes() - 1) {
+            node.setEnvironment("NODE_AGENT_ROLE", "arbiter");
+            node.setEnvironment("NODE_AGENT_PROFILE", "small");
         }
         if (plan.clocks()) {
             WallClock clock = new WallClock(wallClocks, plan.folder().resolve(name(i) + ".clock"));

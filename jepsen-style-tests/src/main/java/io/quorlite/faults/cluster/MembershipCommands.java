@@ -30,6 +30,7 @@ public final class MembershipCommands {
     private final Path logs;
     private final List<NodeProcess> nodes;
     private final String network;
+    private final boolean arbiter;
     private final boolean[] joined;
     private final @Nullable String[] tokens; // the tokens of unfinished joins
     private int joins;
@@ -38,12 +39,14 @@ public final class MembershipCommands {
      * Creates the command runner for the given nodes.
      *
      * @param nodes stopped nodes with empty data directories
+     * @param arbiter whether the last node joins as an arbiter
      */
-    MembershipCommands(Path launcher, Path logs, List<NodeProcess> nodes, String network) {
+    MembershipCommands(Path launcher, Path logs, List<NodeProcess> nodes, String network, boolean arbiter) {
         this.launcher = launcher;
         this.logs = logs;
         this.nodes = nodes;
         this.network = network;
+        this.arbiter = arbiter;
         this.joined = new boolean[nodes.size()];
         this.tokens = new String[nodes.size()];
     }
@@ -159,7 +162,7 @@ public final class MembershipCommands {
             token = made.out().strip();
             tokens[node] = token;
         }
-        require(run(
+        List<String> arguments = new ArrayList<>(List.of(
                 "join",
                 token,
                 "--name",
@@ -168,6 +171,10 @@ public final class MembershipCommands {
                 address(network, node),
                 "--data-dir",
                 directory(node)));
+        if (arbiter && node == nodes.size() - 1) {
+            arguments.addAll(List.of("--role", "arbiter"));
+        }
+        require(run(arguments.toArray(String[]::new)));
         tokens[node] = null;
     }
 

@@ -86,7 +86,7 @@ final class AvailabilityProbes {
     }
 
     /** Returns the JSON that {@code node-agent status} shows, or null if the node does not respond in time. */
-    private static @Nullable JsonObject query(Path socket) {
+    static @Nullable JsonObject query(Path socket) {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             CompletableFuture.delayedExecutor(STATUS_SECONDS_MAX, TimeUnit.SECONDS)
                     .execute(() -> close(channel));

@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
  * duration and a seed. Immutable.
  *
  * @param seconds the duration of load and faults
+ * @param arbiter whether the last node is an arbiter with the small profile
  */
-public record Cell(Workload workload, List<FaultKind> faults, int nodes, int seconds, long seed) {
+public record Cell(Workload workload, List<FaultKind> faults, int nodes, int seconds, long seed, boolean arbiter) {
     public Cell {
         faults = workload == Workload.MEMBERSHIP ? withMembers(faults) : List.copyOf(faults);
         if (faults.contains(FaultKind.MEMBERS) && faults.stream().anyMatch(FaultKind::needsLinks)) {
@@ -25,6 +26,18 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
             throw new IllegalArgumentException(
                     "a run needs at least 1 node and 1 s, but got " + nodes + " nodes and " + seconds + " s");
         }
+        if (arbiter && nodes < 2) {
+            throw new IllegalArgumentException("a run with an arbiter needs at least 2 nodes");
+        }
+    }
+
+    /** Creates the parameters of a run without an arbiter. */
+    public Cell(Workload workload, List<FaultKind> faults, int nodes, int seconds, long seed) {
+        this(workload, faults, nodes, seconds, seed, false);
+    }
+
+    public Cell withArbiter() {
+        return new Cell(workload, faults, nodes, seconds, seed, true);
     }
 
     /**
@@ -65,11 +78,12 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
     /** Returns the command line that repeats the run with these parameters. */
     public String command() {
         return "jepsen-style-tests/bin/faults --workload " + workload.argument() + " --nemesis " + nemesis()
-                + " --nodes " + nodes + " --seconds " + seconds + " --seed " + seed;
+                + " --nodes " + nodes + " --seconds " + seconds + " --seed " + seed + (arbiter ? " --arbiter" : "");
     }
 
     @Override
     public String toString() {
-        return workload.argument() + " " + nemesis() + " " + nodes + " nodes seed " + seed;
+        return workload.argument() + " " + nemesis() + " " + nodes + " nodes seed " + seed
+                + (arbiter ? " with an arbiter" : "");
     }
 }

@@ -108,6 +108,12 @@ public final class Faults implements Callable<Integer> {
             description = "Fails, instead of skipping the run, if this machine cannot inject a fault of the matrix.")
     boolean strict;
 
+    @Option(
+            names = "--arbiter",
+            description =
+                    "Makes the last node an arbiter with the small profile. The runs and their results go to the subdirectory 'arbiter' of --out.")
+    boolean arbiter;
+
     @Option(names = "--results", description = "Prints a table of the recorded results of all runs with this build.")
     boolean results;
 
@@ -147,7 +153,10 @@ public final class Faults implements Callable<Integer> {
         if (sample != null && (sample < 1 || matrix == null)) {
             throw new ParameterException(spec.commandLine(), "--sample needs --matrix and must be at least 1");
         }
-        Files.createDirectories(out);
+        if (arbiter && !mutants.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--arbiter cannot be combined with --mutants");
+        }
+        out = Files.createDirectories(arbiter ? out.resolve("arbiter") : out);
         Ledger ledger = Ledger.open(out.resolve("ledger.jsonl"), Build.of(launcher));
         if (results) {
             ledger.table().forEach(print::println);
@@ -242,10 +251,10 @@ public final class Faults implements Callable<Integer> {
         long from = firstSeed();
         int time = minutes == null ? seconds : (int) Math.max(1, Math.round(minutes * 60));
         try {
-            if (matrix == null) {
-                return List.of(Cell.of(workload, nemesis, nodes, time, from));
-            }
-            return sample == null ? Matrix.of(matrix, from) : Matrix.sample(matrix, from, sample);
+            List<Cell> cells = matrix == null
+                    ? List.of(Cell.of(workload, nemesis, nodes, time, from))
+                    : sample == null ? Matrix.of(matrix, from) : Matrix.sample(matrix, from, sample);
+            return arbiter ? cells.stream().map(Cell::withArbiter).toList() : cells;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage() + "; see --list", e);
         }

@@ -110,6 +110,7 @@ public final class Run {
                 cell.needs(Need.CLOCKS),
                 RATE_PER_SECOND,
                 cell.changesMembers(),
+                cell.arbiter(),
                 run.javaOptions());
         RunFolder runFolder = RunFolder.create(folder);
         try (FaultCluster cluster = new FaultCluster(plan);
@@ -163,6 +164,9 @@ public final class Run {
         }
         cluster.startAll();
         cluster.awaitHealth(everyNode(), START_LIMIT);
+        if (cell.arbiter()) {
+            new ArbiterCheck(cluster).awaitRole(START_LIMIT);
+        }
         Load load = Loads.of(cell.workload(), cluster);
         Worker first = worker(cluster, history, 0);
         load.setUp(first);
@@ -174,6 +178,9 @@ public final class Run {
         watchers.start("leaders", 100, leaders::poll);
         applyLoadAndFaults(cluster, history, load, watching);
         recover(cluster, history);
+        if (cell.arbiter()) {
+            ownVerdicts.add(new ArbiterCheck(cluster).verdict(healthy(cluster), HEALTH_LIMIT));
+        }
         load.settle(first, watching);
         watchers.stop();
         finish(cluster, history, load, watching);
