@@ -10,6 +10,7 @@ import io.quorlite.disk.DiskStatus;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.health.PrefixQuotas;
 import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.MemberNode;
@@ -162,6 +163,15 @@ public final class Datastore implements AutoCloseable {
     /** Returns the member's components, for tests. */
     MemberNode node() {
         return node;
+    }
+
+    /**
+     * Returns the enforcement of prefix quotas, for the node agent. This method is not API, because it returns an internal type.
+     *
+     * @hidden
+     */
+    public PrefixQuotas prefixQuotas() {
+        return node.health().prefixes();
     }
 
     /**

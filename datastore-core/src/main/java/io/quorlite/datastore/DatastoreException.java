@@ -69,26 +69,42 @@ public final class DatastoreException extends RuntimeException {
     private final Kind kind;
     private final boolean elsewhere;
     private final boolean resultTooLarge;
+    private final boolean prefixQuota;
 
     public DatastoreException(Kind kind, String message) {
-        this(kind, message, false, false);
+        this(kind, message, false, false, false);
     }
 
-    private DatastoreException(Kind kind, String message, boolean elsewhere, boolean resultTooLarge) {
+    private DatastoreException(
+            Kind kind, String message, boolean elsewhere, boolean resultTooLarge, boolean prefixQuota) {
         super(message, null, false, false);
         this.kind = kind;
         this.elsewhere = elsewhere;
         this.resultTooLarge = resultTooLarge;
+        this.prefixQuota = prefixQuota;
     }
 
     /** Creates an error that affects only this member, so the client should retry on another member. */
     public static DatastoreException retryOnAnotherMember(Kind kind, String message) {
-        return new DatastoreException(kind, message, true, false);
+        return new DatastoreException(kind, message, true, false, false);
     }
 
     /** Creates an error for which {@link #isResultTooLarge} is true. */
     public static DatastoreException resultTooLarge(Kind kind, String message) {
-        return new DatastoreException(kind, message, false, true);
+        return new DatastoreException(kind, message, false, true, false);
+    }
+
+    /** Creates an error for which {@link #isPrefixQuota} is true. */
+    public static DatastoreException prefixQuota(Kind kind, String message) {
+        return new DatastoreException(kind, message, false, false, true);
+    }
+
+    /**
+     * Returns whether the quota of a key prefix rejected the write: with {@link Kind#NO_SPACE} for its bytes or keys, and
+     * with {@link Kind#OVERLOADED} for its writes per second. Writes to other prefixes are not affected.
+     */
+    public boolean isPrefixQuota() {
+        return prefixQuota;
     }
 
     /**

@@ -6,7 +6,7 @@ import io.quorlite.backup.DamagedBackupException;
  * Reads the fields of one protobuf message in order. The input is untrusted: a field that extends past the end of the
  * message is reported as corruption.
  */
-final class ProtoReader {
+public final class ProtoReader {
     private static final int VARINT = 0;
     private static final int FIXED_64 = 1;
     private static final int BYTES = 2;
@@ -29,7 +29,7 @@ final class ProtoReader {
     }
 
     /** Returns the value of a length-delimited field of {@code message}, or no bytes if the field is absent. */
-    static byte[] bytesIn(byte[] message, int field) throws DamagedBackupException {
+    public static byte[] bytesIn(byte[] message, int field) throws DamagedBackupException {
         ProtoReader fields = new ProtoReader(message);
         return fields.find(field) ? fields.bytes() : new byte[0];
     }

@@ -19,6 +19,7 @@ import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record HealthParts(
         Quota quota,
         IndexQuota index,
+        PrefixQuotas prefixes,
         DiskSpace disk,
         FullDisks fullDisks,
         CorruptRows corruptRows,
@@ -49,6 +51,8 @@ public record HealthParts(
             Replication replication,
             SystemCalls records,
             ScheduledExecutorService maintenance,
+            ScheduledExecutorService timer,
+            LongSupplier nanoClock,
             NodeFailure failure)
             throws IOException {
         Quota quota = new Quota(config.quotaBytes());
@@ -72,7 +76,11 @@ public record HealthParts(
         Runnable limitIndex = () -> index.limitTo(alarms.smallestTightHeap());
         records.listen(limitIndex);
         limitIndex.run();
-        return new HealthParts(quota, index, disk, fullDisks, corruptRows, localAlarms, alarms);
+        PrefixQuotas prefixes =
+                new PrefixQuotas(config.name(), state, config.requestBytesMax(), heap, timer, nanoClock);
+        records.listen(prefixes::reload);
+        prefixes.reload();
+        return new HealthParts(quota, index, prefixes, disk, fullDisks, corruptRows, localAlarms, alarms);
     }
 
     /**

@@ -198,6 +198,8 @@ public final class MemberNode implements AutoCloseable {
                 replication,
                 records,
                 threads.maintenance(),
+                threads.timer(),
+                nanoClock,
                 failure);
         this.group = GroupParts.of(config, replication, records, health, versionKeeper, threads.timer(), nanoClock);
         this.hub = new WatchHub(
@@ -571,6 +573,7 @@ public final class MemberNode implements AutoCloseable {
         logParts.stop(reason);
         group.stop(reason);
         versionKeeper.stop(reason);
+        health.prefixes().stop(reason);
         sweep.stop(reason);
         defragmentation.stop(reason);
     }

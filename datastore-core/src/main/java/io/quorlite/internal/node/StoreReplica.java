@@ -3,6 +3,7 @@ package io.quorlite.internal.node;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.internal.health.HealthParts;
+import io.quorlite.internal.health.PrefixQuotas;
 import io.quorlite.internal.integrity.repair.HashRequest;
 import io.quorlite.internal.integrity.repair.Integrity;
 import io.quorlite.internal.kv.apply.ApplyBatch;
@@ -80,6 +81,7 @@ public final class StoreReplica implements Replica, LiveSnapshots {
     private final Executor timer;
     private final DiskSpace disk;
     private final HeapLimits heap;
+    private final PrefixQuotas prefixQuotas;
     private final ApplyMetrics metrics;
     private final Integrity integrity;
     private final SqlLogDispatcher sql;
@@ -124,6 +126,7 @@ public final class StoreReplica implements Replica, LiveSnapshots {
         this.replacement = replacement;
         this.timer = timer;
         this.disk = health.disk();
+        this.prefixQuotas = health.prefixes();
         this.heap = health.index().heap();
         this.metrics = metrics;
         this.integrity = integrity;
@@ -206,6 +209,7 @@ public final class StoreReplica implements Replica, LiveSnapshots {
             state.write(batch);
             metrics.batchTook(System.nanoTime() - begunNanos);
             batch.nonWriteOutcomes().forEach(this::updateVolatileState);
+            prefixQuotas.appliedForeign(batch.foreignWrites());
             sql.applied(batch);
             if (batch.restoresBackup()) {
                 replacement.restore();

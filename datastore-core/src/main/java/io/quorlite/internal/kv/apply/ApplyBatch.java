@@ -1,5 +1,6 @@
 package io.quorlite.internal.kv.apply;
 
+import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.command.RequestId;
@@ -41,6 +42,7 @@ public final class ApplyBatch implements StoreState.Batch {
     private final long resultBytesMax;
     private final List<EntryResults> entryResults = new ArrayList<>();
     private final List<Outcome> nonWriteOutcomes = new ArrayList<>();
+    private final List<Command> foreignWrites = new ArrayList<>();
     private long lastIndex;
     private long lastTerm;
     private long producedBytes;
@@ -145,9 +147,16 @@ public final class ApplyBatch implements StoreState.Batch {
             }
             if (!(outcome instanceof Outcome.Written)) {
                 nonWriteOutcomes.add(outcome);
+            } else if (!isAwaited) {
+                foreignWrites.add(proposal.command());
             }
         }
         entryResults.add(new EntryResults(entry.term(), awaitedProposals, results));
+    }
+
+    /** Returns the batch's key-value writes that another member, or an earlier run of this member, has proposed. */
+    public List<Command> foreignWrites() {
+        return foreignWrites;
     }
 
     public long lastIndex() {

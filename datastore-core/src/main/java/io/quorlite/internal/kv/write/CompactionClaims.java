@@ -40,7 +40,8 @@ final class CompactionClaims {
         return command instanceof Command.Write write && isClaim(write.txn()) && tryAcquire();
     }
 
-    private static boolean isClaim(Txn txn) {
+    /** Returns whether {@code txn} is kube-apiserver's write to {@code compact_rev_key}. */
+    static boolean isClaim(Txn txn) {
         return txn.compares().size() == 1
                 && txn.success().size() == 1
                 && txn.success().get(0) instanceof Op.Put put

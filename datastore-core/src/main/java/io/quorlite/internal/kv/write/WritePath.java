@@ -168,7 +168,12 @@ public final class WritePath {
         }
         Supplier<CompletableFuture<T>> proposal = () -> propose(
                 caller, new Command.Write(txn), outcome -> toResult.apply(((Outcome.Written) outcome).result()));
-        return mayExceedResultMemory(txn) ? proposeIfResultFits(txn, caller, proposal) : proposal.get();
+        Supplier<CompletableFuture<T>> admitted =
+                () -> mayExceedResultMemory(txn) ? proposeIfResultFits(txn, caller, proposal) : proposal.get();
+        // Prefix quotas come before the storage quota, so that a write that they reject cannot raise the NOSPACE alarm.
+        return CompactionClaims.isClaim(txn)
+                ? admitted.get()
+                : health.prefixes().admit(txn, caller, admitted);
     }
 
     private long scanBytes(KeyRange range, boolean values) {

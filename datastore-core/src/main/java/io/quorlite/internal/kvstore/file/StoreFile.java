@@ -20,6 +20,7 @@ import io.quorlite.internal.storage.sqlite.StoppedDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.DatabaseBackup;
+import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,7 +70,7 @@ public final class StoreFile {
 
     /**
      * Creates a backup from a copy of a member's database. The backup contains the clients' data, users and roles, the
-     * list of SQL databases, and a metadata table.
+     * prefix quotas, the list of SQL databases, and a metadata table.
      *
      * <p>All other system records (cluster metadata) are left out, because they include CA keys and tokens. All rows
      * are rewritten, so no deleted data remains in free pages.
@@ -88,6 +89,7 @@ public final class StoreFile {
             dropStaged(connection);
             List<SystemRecord> records = removeRecords(connection);
             addRecords(connection, AuthBackup.of(records));
+            addRecords(connection, PrefixQuota.recordsIn(records));
             addRecords(connection, DatabaseBackup.of(records, groupCounts));
             writeBackupMetadata(connection, metadata);
             connection.commit();
@@ -196,7 +198,7 @@ public final class StoreFile {
                     Math.max(1, meta.appliedTerm()),
                     meta.stateHash(),
                     revision);
-            addRecords(connection, restored(List.of(), kept));
+            addRecords(connection, restored(PrefixQuota.recordsIn(kept), kept));
         } catch (SQLException e) {
             throw StorageException.of("restoring " + backup, e);
         }

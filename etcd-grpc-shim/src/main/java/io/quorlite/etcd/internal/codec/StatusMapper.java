@@ -75,6 +75,10 @@ public final class StatusMapper {
             return (large.kind().isOutcomeUnknown() ? Status.UNKNOWN : Status.RESOURCE_EXHAUSTED)
                     .withDescription(large.getMessage());
         }
+        if (cause instanceof DatastoreException limited && limited.isPrefixQuota()) {
+            // kube-apiserver shows the message to its user. etcd's message would say that the whole store is full.
+            return Status.RESOURCE_EXHAUSTED.withDescription(limited.getMessage());
+        }
         if (cause instanceof DatastoreException refused) {
             return refused.isServedElsewhere() ? servedElsewhere(refused) : of(refused.kind());
         }

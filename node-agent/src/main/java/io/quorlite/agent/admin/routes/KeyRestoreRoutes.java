@@ -13,6 +13,8 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.StoreClient;
+import io.quorlite.internal.health.PrefixQuotas;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
@@ -50,6 +52,9 @@ public final class KeyRestoreRoutes {
 
     private final Datastore store;
 
+    /** Bypasses the prefix quotas, which would otherwise reorder the writes or stop the restore halfway. */
+    private final StoreClient writer;
+
     /** The request that writes keys. */
     public record Writes(List<KeyWrite> writes) {}
 
@@ -79,6 +84,7 @@ public final class KeyRestoreRoutes {
 
     private KeyRestoreRoutes(Datastore store) {
         this.store = store;
+        this.writer = store.client(PrefixQuotas.EXEMPT);
     }
 
     static void add(Routes routes, Datastore store, Path staging) {
@@ -184,7 +190,7 @@ public final class KeyRestoreRoutes {
         Op op = write.put() != null ? write.put() : new Op.DeleteRange(KeyRange.single(write.key()), false);
         Txn txn = new Txn(List.of(Compare.modRevision(write.key(), write.modRevision())), List.of(op), List.of());
         return orIf(
-                store.txn(txn, ReadLevel.LINEARIZABLE)
+                writer.txn(txn, ReadLevel.LINEARIZABLE)
                         .thenApply(result -> result.succeeded() ? Result.WRITTEN : Result.REVISION_DIFFERS),
                 DatastoreException.Kind.REQUEST_TOO_LARGE,
                 Result.TOO_LARGE);
@@ -203,7 +209,7 @@ public final class KeyRestoreRoutes {
         if ((before == null ? 0 : before.modRevision()) != write.modRevision()) {
             return Result.REVISION_DIFFERS;
         }
-        CompletableFuture<Result> written = store.put(
+        CompletableFuture<Result> written = writer.put(
                         new Op.Put(put.key(), put.value(), put.lease(), true, false, false))
                 .thenCompose(result -> {
                     KeyValue displaced = result.prevKv();
@@ -213,7 +219,7 @@ public final class KeyRestoreRoutes {
                     Op back = displaced == null
                             ? new Op.DeleteRange(KeyRange.single(put.key()), false)
                             : Op.Put.of(put.key(), displaced.value(), displaced.lease());
-                    return store.txn(Txn.of(back), ReadLevel.LINEARIZABLE).thenApply(done -> Result.REVISION_DIFFERS);
+                    return writer.txn(Txn.of(back), ReadLevel.LINEARIZABLE).thenApply(done -> Result.REVISION_DIFFERS);
                 });
         return DatastoreWaits.awaitResult(
                 orIf(written, DatastoreException.Kind.REQUEST_TOO_LARGE, Result.TOO_LARGE), "writing a large key");
