@@ -27,13 +27,14 @@ class ArchitectureTest {
     private static final String GENERATED = "io.quorlite.etcd.proto..";
 
     /** The internal classes of {@code datastore-core} that this module may use. */
-    private static final String SHARED = ".*\\.(support\\..*|HeapLimits|Histogram|MvccException)(\\$.*)?";
+    private static final String SHARED =
+            ".*\\.(support\\..*|WaitQueue|Waiter|QueueEntry|HolderObserver|HeapLimits|Histogram|MvccException)(\\$.*)?";
 
     @ArchTest
     static final ArchRule usesOnlyTheApiOfTheStore = noClasses()
             .should()
-            .dependOnClassesThat(
-                    resideInAPackage("io.quorlite.internal..").and(DescribedPredicate.not(nameMatching(SHARED))));
+            .dependOnClassesThat(resideInAnyPackage("io.quorlite.internal..", "io.quorlite.locks.internal")
+                    .and(DescribedPredicate.not(nameMatching(SHARED))));
 
     @ArchTest
     static final ArchRule doesNotUseTheClient =
@@ -68,15 +69,6 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("io.quorlite..")
                     .and(DescribedPredicate.not(resideInAnyPackage("io.quorlite.server..", "io.quorlite.jdbc.."))));
-
-    @ArchTest
-    static final ArchRule locksAndElectionsDoNotDependOnTheProtocol = noClasses()
-            .that()
-            .resideInAPackage("..internal.concurrency")
-            .should()
-            .dependOnClassesThat(resideInAnyPackage(
-                            "io.quorlite.etcd..", "io.quorlite.server..", "com.google.protobuf..", "io.grpc..")
-                    .and(DescribedPredicate.not(resideInAPackage("..internal.concurrency"))));
 
     @ArchTest
     static final ArchRule internalPackagesAreFreeOfCycles =

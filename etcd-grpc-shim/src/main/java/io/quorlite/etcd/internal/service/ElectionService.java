@@ -5,9 +5,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
-import io.quorlite.etcd.internal.concurrency.QueueEntry;
-import io.quorlite.etcd.internal.concurrency.WaitQueue;
-import io.quorlite.etcd.internal.concurrency.Waiter;
 import io.quorlite.etcd.proto.election.CampaignRequest;
 import io.quorlite.etcd.proto.election.CampaignResponse;
 import io.quorlite.etcd.proto.election.ElectionGrpc;
@@ -18,6 +15,9 @@ import io.quorlite.etcd.proto.election.ProclaimRequest;
 import io.quorlite.etcd.proto.election.ProclaimResponse;
 import io.quorlite.etcd.proto.election.ResignRequest;
 import io.quorlite.etcd.proto.election.ResignResponse;
+import io.quorlite.locks.internal.QueueEntry;
+import io.quorlite.locks.internal.WaitQueue;
+import io.quorlite.locks.internal.Waiter;
 import io.quorlite.mvcc.KeyValue;
 
 /**

@@ -1,4 +1,4 @@
-package io.quorlite.etcd.internal.concurrency;
+package io.quorlite.locks.internal;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.StoreClient;

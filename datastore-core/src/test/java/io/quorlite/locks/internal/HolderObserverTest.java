@@ -1,4 +1,4 @@
-package io.quorlite.etcd.internal.concurrency;
+package io.quorlite.locks.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

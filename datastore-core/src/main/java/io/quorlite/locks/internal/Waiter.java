@@ -1,9 +1,9 @@
-package io.quorlite.etcd.internal.concurrency;
+package io.quorlite.locks.internal;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.StoreClient;
-import io.quorlite.etcd.internal.concurrency.WaitQueue.Arrival;
-import io.quorlite.etcd.internal.concurrency.WaitQueue.View;
+import io.quorlite.locks.internal.WaitQueue.Arrival;
+import io.quorlite.locks.internal.WaitQueue.View;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
