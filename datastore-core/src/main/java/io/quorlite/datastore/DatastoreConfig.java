@@ -213,7 +213,15 @@ public record DatastoreConfig(
      * The mutual TLS settings between members: this member's TLS identity, and the verifier of a peer's certificate
      * after the handshake.
      */
-    public record PeerSecurity(TlsIdentity identity, CertificateCheck check) {}
+    public record PeerSecurity(TlsIdentity identity, CertificateCheck check) {
+        /**
+         * Creates settings that accept every peer whose certificate {@code identity} trusts. Host names are not verified,
+         * so the CA must issue certificates only to this cluster's members.
+         */
+        public PeerSecurity(TlsIdentity identity) {
+            this(identity, (certificate, memberId) -> null);
+        }
+    }
 
     private static void requirePositive(String name, long value) {
         if (value <= 0) {

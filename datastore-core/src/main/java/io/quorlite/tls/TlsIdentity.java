@@ -1,5 +1,8 @@
 package io.quorlite.tls;
 
+import io.quorlite.jdbc.session.internal.PemFiles;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -13,6 +16,25 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * handshake, so keys, certificates and CAs may change while connections stay open. Thread-safe if the managers are.
  */
 public record TlsIdentity(X509ExtendedKeyManager keyManager, X509ExtendedTrustManager trustManager) {
+    /**
+     * Loads an identity from PEM files. The files are read once, so a renewed certificate needs a new identity.
+     *
+     * @param ca the certificates of the CAs to trust; no other CA is trusted
+     * @param certificate the local certificate, followed by any intermediate certificates
+     * @param key the certificate's unencrypted private key, in PKCS#8 or in OpenSSL's RSA or EC format
+     * @throws IOException if a file is unreadable or does not have that content
+     */
+    public static TlsIdentity fromPem(Path ca, Path certificate, Path key) throws IOException {
+        String loading = "the CA file " + ca;
+        try {
+            X509ExtendedTrustManager trust = (X509ExtendedTrustManager) PemFiles.trust(ca)[0];
+            loading = "the certificate " + certificate + " with the key " + key;
+            return new TlsIdentity((X509ExtendedKeyManager) PemFiles.identity(certificate, key)[0], trust);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException("cannot load " + loading + " (PEM format is required): " + e, e);
+        }
+    }
+
     /**
      * Creates a server-side engine for one connection. Each engine has its own {@code SSLContext} to prevent session
      * resumption: a resumed session would skip certificate verification, even if its CA has been removed since. The

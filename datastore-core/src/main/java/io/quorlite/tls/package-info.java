@@ -1,6 +1,6 @@
 /**
- * The TLS interfaces that a member's listeners need, expressed in JDK types. Loading keys and certificates is left to
- * the caller.
+ * The TLS interfaces that a member's listeners need, expressed in JDK types. {@link io.quorlite.tls.TlsIdentity#fromPem}
+ * loads keys and certificates from PEM files.
  */
 @NullMarked
 package io.quorlite.tls;

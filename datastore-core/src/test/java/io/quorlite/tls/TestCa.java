@@ -1,7 +1,10 @@
 package io.quorlite.tls;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -12,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Date;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
@@ -54,6 +58,22 @@ public final class TestCa {
     public Pair issue(long memberId, Instant from, Instant to) throws Exception {
         KeyPair own = keys();
         return new Pair(own.getPrivate(), certify(new X500Name(subject(memberId)), own, from, to, false));
+    }
+
+    /** Issues a certificate, and writes {@code ca.crt}, {@code NAME.crt} and {@code NAME.key} into {@code directory}. */
+    public void writePem(Path directory, String member) throws Exception {
+        Pair pair = issue(SERIALS.get());
+        writePem(directory.resolve("ca.crt"), "CERTIFICATE", certificate.getEncoded());
+        writePem(
+                directory.resolve(member + ".crt"),
+                "CERTIFICATE",
+                pair.certificate().getEncoded());
+        writePem(directory.resolve(member + ".key"), "PRIVATE KEY", pair.key().getEncoded());
+    }
+
+    private static void writePem(Path file, String label, byte[] der) throws IOException {
+        String base64 = Base64.getMimeEncoder().encodeToString(der);
+        Files.writeString(file, "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n");
     }
 
     public static String subject(long memberId) {

@@ -2,6 +2,7 @@ package io.quorlite.remote.internal;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.PemFiles;
 import java.io.File;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

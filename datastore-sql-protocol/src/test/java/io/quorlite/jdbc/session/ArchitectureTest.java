@@ -29,6 +29,7 @@ class ArchitectureTest {
                     "io.quorlite.jdbc.session.internal",
                     "io.quorlite.jdbc.session.internal.remote",
                     "java..",
+                    "javax.net.ssl..",
                     "org.jspecify.."));
 
     @ArchTest

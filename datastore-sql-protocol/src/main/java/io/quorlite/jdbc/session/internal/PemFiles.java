@@ -1,4 +1,4 @@
-package io.quorlite.remote.internal;
+package io.quorlite.jdbc.session.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -24,8 +24,8 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Loads certificates and private keys from PEM files. Stateless. */
-final class PemFiles {
+/** Loads certificates and private keys from PEM files, for the driver and for an embedded member. Stateless. */
+public final class PemFiles {
     private static final Pattern BLOCK = Pattern.compile("-+BEGIN ([A-Z0-9 ]+)-+([A-Za-z0-9+/=\\s]+)-+END ");
 
     // DER tags, and the flag of a length that takes further bytes.
@@ -37,7 +37,7 @@ final class PemFiles {
     private PemFiles() {}
 
     /** Returns trust managers that trust only the file's certificates. */
-    static TrustManager[] trust(Path file) throws IOException, GeneralSecurityException {
+    public static TrustManager[] trust(Path file) throws IOException, GeneralSecurityException {
         KeyStore store = emptyStore();
         for (Certificate ca : certificates(file)) {
             store.setCertificateEntry("ca" + store.size(), ca);
@@ -48,7 +48,7 @@ final class PemFiles {
     }
 
     /** Returns key managers for a certificate chain and its unencrypted key, in PKCS#8 or OpenSSL's RSA or EC format. */
-    static KeyManager[] identity(Path chainFile, Path keyFile) throws IOException, GeneralSecurityException {
+    public static KeyManager[] identity(Path chainFile, Path keyFile) throws IOException, GeneralSecurityException {
         List<Certificate> chain = certificates(chainFile);
         char[] noPassword = {};
         KeyStore store = emptyStore();
