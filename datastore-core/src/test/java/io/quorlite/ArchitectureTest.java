@@ -165,6 +165,23 @@ class ArchitectureTest {
             .haveNameMatching(
                     "io\\.quorlite\\.datastore\\.(Accounts|Databases|Datastore|DatastoreCounts|Logins|MemberOrders|StoreClient)");
 
+    /** Locks and elections are a client of the store, as they are in etcd. */
+    @ArchTest
+    static final ArchRule locksUseOnlyTheApi = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.locks..")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.quorlite.internal..")
+                    .and(resideOutsideOfPackages("io.quorlite.internal.support")));
+
+    @ArchTest
+    static final ArchRule theStoreDoesNotUseLocks = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.quorlite.locks..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.quorlite.locks..");
+
     @ArchTest
     static final ArchRule onlyTheRaftPackagesUseTheRaftLibrary = noClasses()
             .that()

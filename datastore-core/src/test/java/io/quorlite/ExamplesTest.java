@@ -9,6 +9,7 @@ import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
+import io.quorlite.tls.TestCa;
 import java.io.File;
 import java.io.StringWriter;
 import java.net.URISyntaxException;
@@ -37,17 +38,20 @@ class ExamplesTest {
 
     private static final String FRAME = """
             import io.quorlite.datastore.*;
+            import io.quorlite.locks.*;
             import io.quorlite.mvcc.*;
             import io.quorlite.replication.*;
+            import io.quorlite.tls.*;
             import io.quorlite.watch.*;
             import java.nio.file.*;
             import java.sql.*;
+            import java.time.*;
             import java.util.*;
             import java.util.concurrent.*;
             import javax.sql.*;
 
             public class Example {
-                public static void run(Path dir) throws Exception {
+                public static void run(Path dir, Path tls) throws Exception {
             CODE
                 }
             }
@@ -61,8 +65,10 @@ class ExamplesTest {
             strings = {
                 "src/main/java/io/quorlite/datastore/package-info.java",
                 "src/main/java/io/quorlite/datastore/Datastore.java",
+                "src/main/java/io/quorlite/locks/package-info.java",
                 "../README.md",
-                "../docs/embedding.md"
+                "../docs/embedding.md",
+                "../docs/locks.md"
             })
     void compilesAndRuns(Path page) throws Exception {
         Pattern examples = page.toString().endsWith(".md") ? IN_MARKDOWN : IN_JAVADOC;
@@ -74,9 +80,10 @@ class ExamplesTest {
         Path source = Files.writeString(temp.resolve(CLASS + ".java"), FRAME.replace("CODE", code));
         assertThat(compile(source)).isEmpty();
 
+        new TestCa("example").writePem(temp, "one");
         Path data = temp.resolve("data");
         try (URLClassLoader loader = new URLClassLoader(new URL[] {temp.toUri().toURL()})) {
-            loader.loadClass(CLASS).getMethod("run", Path.class).invoke(null, data);
+            loader.loadClass(CLASS).getMethod("run", Path.class, Path.class).invoke(null, data, temp);
         }
 
         try (Datastore closed = Datastore.open(DatastoreConfig.inDirectory(data))) {

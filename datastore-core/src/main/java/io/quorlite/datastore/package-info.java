@@ -73,14 +73,16 @@
  *
  * <h2>Lease</h2>
  *
- * <p>Keys attached to a lease are deleted if the lease is not renewed within its TTL. Use leases for presence, locks
- * and sessions.
+ * <p>Keys attached to a lease are deleted if the lease is not renewed within its TTL. Use leases for presence and
+ * sessions.
  *
  * <pre>{@code
  * long lease = store.grantLease(0, 60).join().id();
  * store.put(Op.Put.of(Bytes.utf8("workers/one"), Bytes.utf8("busy"), lease)).join();
  * store.keepLeaseAlive(lease).join(); // at least once in 60 seconds, or the key is deleted
  * }</pre>
+ *
+ * <p>{@link io.quorlite.locks.Locks} offers leases that renew automatically, locks and elections.
  *
  * <h2>SQL</h2>
  *

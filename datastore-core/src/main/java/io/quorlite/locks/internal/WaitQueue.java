@@ -142,15 +142,13 @@ public final class WaitQueue {
         return store.txn(ifPresent(entry, deletion), ReadLevel.LINEARIZABLE).thenApply(TxnResult::revision);
     }
 
-    private static DatastoreException lost(QueueEntry entry) {
+    static DatastoreException lost(QueueEntry entry) {
         return new DatastoreException(
                 DatastoreException.Kind.KEY_NOT_FOUND, "the lock or election key " + entry.key() + " was deleted");
     }
 
     private static Txn ifPresent(QueueEntry entry, Op change) {
-        Compare same = Compare.number(
-                entry.key(), Compare.Target.CREATE_REVISION, Compare.Relation.EQUAL, entry.createRevision());
-        return new Txn(List.of(same), List.of(change), List.of());
+        return new Txn(List.of(entry.exists()), List.of(change), List.of());
     }
 
     KeyRange keys() {

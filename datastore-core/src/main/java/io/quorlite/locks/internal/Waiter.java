@@ -24,6 +24,7 @@ public final class Waiter {
     private final WaitQueue queue;
     private final Executor executor;
     private final CompletableFuture<Acquired> acquired = new CompletableFuture<>();
+    private final CompletableFuture<Void> queued = new CompletableFuture<>();
     // the entry to delete on cancel; null once success has been reported to the client
     private @Nullable QueueEntry toLeave;
     private boolean leaving; // once set, the wait can no longer succeed
@@ -66,6 +67,11 @@ public final class Waiter {
      */
     public CompletableFuture<Acquired> acquired() {
         return acquired;
+    }
+
+    /** Returns a future that completes when the client has found another key ahead of its own, and starts to wait. */
+    public CompletableFuture<Void> queued() {
+        return queued;
     }
 
     /**
@@ -155,6 +161,7 @@ public final class Waiter {
                 .toList();
         NextChange next = NextChange.of(store, deletions);
         awaited = next;
+        queued.complete(null);
         var unused = next.events(executor).whenComplete((events, failure) -> {
             if (failure == null) {
                 checkQueue(arrival);

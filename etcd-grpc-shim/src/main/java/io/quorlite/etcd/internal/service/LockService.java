@@ -11,7 +11,10 @@ import io.quorlite.etcd.proto.lock.UnlockResponse;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 
-/** etcd's Lock service. Clients queue under a lock name, and the first in the queue holds the lock. Thread-safe. */
+/**
+ * etcd's Lock service. Clients queue under a lock name, together with an embedding application's
+ * {@link io.quorlite.locks.Locks}, and the first in the queue holds the lock. Thread-safe.
+ */
 public final class LockService extends LockGrpc.LockImplBase {
     /** The full name of the Lock RPC, whose calls may wait indefinitely to acquire a lock. */
     public static final String BLOCKING_METHOD = "v3lockpb.Lock/Lock";
