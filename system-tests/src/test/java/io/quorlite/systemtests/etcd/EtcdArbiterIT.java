@@ -17,7 +17,7 @@ class EtcdArbiterIT {
         Waiting.until(
                 member.name + " to lead",
                 EtcdProcess.LIMIT,
-                () -> member.etcdctl("endpoint status").contains(", true, false, "));
+                () -> member.agent(0, "members").matches("(?s).* " + member.name + " +voter \\(leader\\).*"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.lifecycle;
 
+import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.agent.admin.routes.RunningConfiguration.Change;
@@ -19,6 +20,7 @@ import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.members.Release;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,11 +85,31 @@ public final class ConfigSetCommand extends AgentCommand {
         }
         Configuration next = Configuration.load(wanted, Map.of(), file);
         NodeSettings.of(next, folder.root(), "", "");
+        boolean runs = new BackgroundProcess(folder).process().isPresent();
+        if (runs && wanted.containsKey(Key.ROLE)) {
+            requireArbitersSupported();
+        }
         ConfigFiles.set(file, wanted);
-        Map<Key, String> states =
-                new BackgroundProcess(folder).process().isPresent() ? running(folder, wanted) : stopped(wanted);
+        Map<Key, String> states = runs ? running(folder, wanted) : stopped(wanted);
         show(wanted, states, ConfigFiles.dropInOfSet(file));
         return ExitCode.OK;
+    }
+
+    /** Keeps the role out of the file until the upgrade is finalized, because release 0.3 does not start with an unknown key. */
+    private void requireArbitersSupported() {
+        Release cluster = Optional.ofNullable(AdminClients.local(this)
+                        .get("/v1/status", ClusterStatus.class, timeout(CALL))
+                        .clusterVersion())
+                .flatMap(Release::of)
+                .orElse(Release.FIRST);
+        if (cluster.compareTo(new Release(0, 4)) < 0) {
+            throw new AgentException(
+                    ExitCode.VERSION_SKEW,
+                    "VERSION_SKEW",
+                    Key.ROLE.path() + " needs cluster version 0.4, but the cluster has " + cluster
+                            + ". Nothing was changed.",
+                    "Upgrade every node, then run: node-agent upgrade finalize");
+        }
     }
 
     private Map<Key, String> parsed() {
