@@ -37,8 +37,8 @@ public final class HandoverDamper {
     private long overriddenTerm = -1; // the term in which an operator last set the leader domain
 
     /**
-     * Notes the leader's term and the version of the leader domain. Call it periodically, also on a follower. An operator who sets the leader
-     * domain expects a transfer, so that cancels the backoff and an earlier manual transfer.
+     * Notes the leader's term and the version of the leader domain. Call it periodically, also on a follower. After setting the leader
+     * domain, an operator expects a transfer, so a new version cancels the backoff and an earlier manual transfer.
      */
     public void observe(long currentTerm, long currentDomainVersion) {
         if (currentTerm != term) {
