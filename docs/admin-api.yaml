@@ -128,6 +128,29 @@ paths:
               schema: {$ref: '#/components/schemas/Activity'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/top:
+    get:
+      operationId: getTop
+      tags: [Status]
+      summary: Get the traffic by client and prefix, and the space by prefix, of the whole cluster
+      x-access: operate
+      parameters:
+        - name: limit
+          in: query
+          description: The maximum number of rows in each list.
+          schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 10}
+        - name: sort
+          in: query
+          description: The order of traffic. For `load`, a request, an event and a KiB count the same.
+          schema: {type: string, enum: [load, requests, bytes, events], default: load}
+      responses:
+        '200':
+          description: The lists. A node that did not contribute has a `problem`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ClusterUsage'}
+        default: {$ref: '#/components/responses/Error'}
+
   /metrics:
     get:
       operationId: getMetrics
@@ -1453,6 +1476,21 @@ paths:
               schema: {type: string}
         default: {$ref: '#/components/responses/Error'}
 
+  /ui/top.js:
+    get:
+      operationId: getPageTop
+      tags: [Status page]
+      summary: Get the table script of the status page
+      x-access: read
+      x-internal: true
+      responses:
+        '200':
+          description: The file.
+          content:
+            text/javascript:
+              schema: {type: string}
+        default: {$ref: '#/components/responses/Error'}
+
   /ui/icon.svg:
     get:
       operationId: getPageIcon
@@ -2070,6 +2108,129 @@ components:
         events:
           type: array
           items: {$ref: '#/components/schemas/ActivityEvent'}
+    ClusterUsage:
+      description: The busiest clients and keys, and the largest prefixes, largest first. Unprintable bytes in names are escaped as `\xNN`.
+      type: object
+      required: [nodes, users, addresses, apiServers, prefixes, namespaces, databases, rewrittenKeys, slowestStatements]
+      properties:
+        nodes:
+          type: array
+          items: {$ref: '#/components/schemas/NodeTraffic'}
+          description: Every member, by name.
+        users:
+          type: array
+          items: {$ref: '#/components/schemas/TrafficRow'}
+        addresses:
+          type: array
+          items: {$ref: '#/components/schemas/TrafficRow'}
+        apiServers:
+          type: array
+          items: {$ref: '#/components/schemas/TrafficRow'}
+          description: Empty unless several Kubernetes API servers have traffic.
+        prefixes:
+          type: array
+          items: {$ref: '#/components/schemas/TrafficRow'}
+        namespaces:
+          type: array
+          items: {$ref: '#/components/schemas/TrafficRow'}
+        databases:
+          type: array
+          items: {$ref: '#/components/schemas/TrafficRow'}
+        space: {$ref: '#/components/schemas/SpaceTables'}
+        rewrittenKeys:
+          type: array
+          items: {$ref: '#/components/schemas/RewrittenKey'}
+        slowestStatements:
+          type: array
+          items: {$ref: '#/components/schemas/SlowStatement'}
+    Traffic:
+      description: Rates per second, as means of the last 10 to 12 seconds.
+      type: object
+      required: [requests, receivedBytes, sentBytes, events]
+      properties:
+        requests: {type: number}
+        receivedBytes: {type: number}
+        sentBytes: {type: number}
+        events: {type: number}
+    NodeTraffic:
+      description: The traffic of a node's clients.
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        perSecond: {$ref: '#/components/schemas/Traffic'}
+        problem:
+          type: string
+          description: Why the node's clients are missing from all lists. Present instead of `perSecond`.
+    TrafficRow:
+      description: The traffic of a client or a group of keys.
+      type: object
+      required: [name, perSecond]
+      properties:
+        name:
+          type: string
+          description: A user, address, database or namespace; or a prefix, which is empty for keys without a slash.
+        resource:
+          type: string
+          description: The Kubernetes resource that a prefix stores.
+        apiServer:
+          type: string
+          description: The `--etcd-prefix` of the API server that owns a resource or namespace.
+        perSecond: {$ref: '#/components/schemas/Traffic'}
+    SpaceTables:
+      description: The largest groups of keys. Absent until the first scan of the key index has finished.
+      type: object
+      required: [apiServers, prefixes, namespaces]
+      properties:
+        apiServers:
+          type: array
+          items: {$ref: '#/components/schemas/SpaceRow'}
+          description: Empty unless there are several Kubernetes API servers.
+        prefixes:
+          type: array
+          items: {$ref: '#/components/schemas/SpaceRow'}
+        namespaces:
+          type: array
+          items: {$ref: '#/components/schemas/SpaceRow'}
+    SpaceRow:
+      description: The current keys of a group, and the number and size of all their stored versions.
+      type: object
+      required: [name, keys, versions, bytes]
+      properties:
+        name:
+          type: string
+          description: A user, address, database or namespace; or a prefix, which is empty for keys without a slash.
+        resource:
+          type: string
+          description: The Kubernetes resource that a prefix stores.
+        apiServer:
+          type: string
+          description: The `--etcd-prefix` of the API server that owns a resource or namespace.
+        keys: {$ref: '#/components/schemas/Int64'}
+        versions: {$ref: '#/components/schemas/Int64'}
+        bytes: {$ref: '#/components/schemas/Int64'}
+    RewrittenKey:
+      description: A key that clients are overwriting, with the number and size of its stored versions.
+      type: object
+      required: [key, putsPerSecond, versions, bytes]
+      properties:
+        key: {type: string}
+        putsPerSecond: {type: number}
+        versions: {$ref: '#/components/schemas/Int64'}
+        bytes: {$ref: '#/components/schemas/Int64'}
+    SlowStatement:
+      description: The slowest execution of an SQL statement in the last five minutes.
+      type: object
+      required: [database, sql, millis, user, node, ageSeconds]
+      properties:
+        database: {type: string}
+        sql:
+          type: string
+          description: The statement, without literals and comments.
+        millis: {type: number}
+        user: {type: string}
+        node: {type: string}
+        ageSeconds: {type: integer, format: int32}
     ActivitySample:
       description: The metrics of one step.
       type: object

@@ -11,6 +11,9 @@ import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.health.PrefixQuotas;
+import io.quorlite.internal.kvstore.index.GroupedSpace;
+import io.quorlite.internal.kvstore.index.KeyGrouping;
+import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.MemberNode;
@@ -19,6 +22,7 @@ import io.quorlite.internal.sql.storage.EmbeddedNodes;
 import io.quorlite.internal.storage.sqlite.SqliteVersion;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
+import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
@@ -369,6 +373,25 @@ public final class Datastore implements AutoCloseable {
     /** Returns how much of this member's heap the key index takes, and its limit. */
     public IndexMemory indexMemory() {
         return node.health().index().status();
+    }
+
+    /**
+     * Returns the space of a range's keys and their history on this member, for the node agent. This method is not API,
+     * because it returns an internal type.
+     *
+     * @hidden
+     */
+    public SpaceUsage space(KeyRange range) {
+        return node.state().space(range);
+    }
+
+    /**
+     * Returns the space of the largest groups of keys, which can take seconds. This method is not API either.
+     *
+     * @hidden
+     */
+    public <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax) {
+        return node.state().spaceByGroup(range, grouping, groupsMax);
     }
 
     /** Returns the API for listing, raising and disarming the cluster's alarms. */

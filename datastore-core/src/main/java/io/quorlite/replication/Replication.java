@@ -99,18 +99,18 @@ public interface Replication extends AutoCloseable {
     }
 
     /**
-     * Sets the source of this member's status, which other members fetch with {@link #statusOf}. The application
-     * chooses the format.
+     * Sets the source of this member's status on a topic, which other members fetch with {@link #statusOf}. The application
+     * chooses the topics and the format.
      *
      * @param status called on a network thread, so it must not block
      */
-    default void publishStatus(Supplier<CompletableFuture<byte[]>> status) {}
+    default void publishStatus(String topic, Supplier<CompletableFuture<byte[]>> status) {}
 
     /**
      * Fetches the status that another member {@linkplain #publishStatus publishes}. The result is empty if that member
-     * publishes none. The future fails if that member is unreachable, or does not respond within two seconds.
+     * publishes none on that topic. The future fails if that member is unreachable, or does not respond within two seconds.
      */
-    default CompletableFuture<byte[]> statusOf(long memberId) {
+    default CompletableFuture<byte[]> statusOf(long memberId, String topic) {
         return CompletableFuture.completedFuture(new byte[0]);
     }
 

@@ -38,16 +38,17 @@ class ArchitectureTest {
             sysinfo:    config
             tracing:    config
             token:      pki
+            kubernetes: http
             databases:  config shell
             inspection: config pki
             migration:  config pki
             backup:     config http
-            activity:   backup
+            activity:   backup config http kubernetes
             join:       config http pki token
             admin:      activity backup config http join pki token tracing
             page:       admin http
-            kvsql:      admin http shell
-            restore:    admin backup config databases http kvsql node pki service shell
+            kvsql:      admin http kubernetes shell
+            restore:    admin backup config databases http kubernetes kvsql node pki service shell
             node:       activity admin backup config http join logging pki token tracing
             etcd:       admin config http logging node pki
             demo:       admin config node

@@ -350,8 +350,8 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
-    public void publishStatus(Supplier<CompletableFuture<byte[]>> status) {
-        statuses.publish(status);
+    public void publishStatus(String topic, Supplier<CompletableFuture<byte[]>> status) {
+        statuses.publish(topic, status);
     }
 
     @Override
@@ -360,9 +360,11 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
-    public CompletableFuture<byte[]> statusOf(long memberId) {
+    public CompletableFuture<byte[]> statusOf(long memberId, String topic) {
         PeerTransport transport = transport();
-        return transport == null ? Replication.super.statusOf(memberId) : StatusExchange.fetch(transport, memberId);
+        return transport == null
+                ? Replication.super.statusOf(memberId, topic)
+                : StatusExchange.fetch(transport, memberId, topic);
     }
 
     @Override

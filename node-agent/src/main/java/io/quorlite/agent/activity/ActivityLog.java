@@ -66,7 +66,7 @@ public final class ActivityLog implements AutoCloseable {
     /** Creates an activity log and starts sampling. Close the log before closing the store. */
     public static ActivityLog start(String name, Datastore store, CallCounts calls, Certificates certificates) {
         ActivityLog log = new ActivityLog(name, store, calls, certificates);
-        var unused = log.steps.scheduleAtFixedRate(log::sampleSafely, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = log.steps.scheduleAtFixedRate(() -> runSafely(log::step), 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
         return log;
     }
 
@@ -89,9 +89,14 @@ public final class ActivityLog implements AutoCloseable {
         }
     }
 
-    private void sampleSafely() {
+    /** Also runs {@code task} on the sampling thread, once in each step. A failure affects only that run. */
+    public void repeat(Runnable task) {
+        var unused = steps.scheduleAtFixedRate(() -> runSafely(task), STEP_MILLIS, STEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static void runSafely(Runnable task) {
         try {
-            step();
+            task.run();
         } catch (RuntimeException e) {
             LOG.debug("cannot sample the node's activity", e); // for example while a snapshot is being installed
         }

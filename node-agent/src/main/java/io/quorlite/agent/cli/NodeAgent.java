@@ -10,6 +10,7 @@ import io.quorlite.agent.cli.cluster.MonitoringCommand;
 import io.quorlite.agent.cli.cluster.RecoverCommand;
 import io.quorlite.agent.cli.cluster.StatusCommand;
 import io.quorlite.agent.cli.cluster.TokenCommands;
+import io.quorlite.agent.cli.cluster.TopCommand;
 import io.quorlite.agent.cli.cluster.UiCommand;
 import io.quorlite.agent.cli.cluster.UpgradeCommand;
 import io.quorlite.agent.cli.common.VersionProvider;
@@ -50,6 +51,7 @@ public final class NodeAgent {
             new Sub("join", JoinCommand.class),
             new Sub("token", TokenCommands.Token.class),
             new Sub("status", StatusCommand.class),
+            new Sub("top", TopCommand.class),
             new Sub("ui", UiCommand.class),
             new Sub("members", MembersCommand.class),
             new Sub("leave", LeaveCommand.class),

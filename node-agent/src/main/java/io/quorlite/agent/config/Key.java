@@ -91,6 +91,13 @@ public enum Key {
             "the maximum size of a write request; use the same value on all nodes"),
     MAX_TXN_OPS(
             "requests.maxTxnOps", "--max-txn-ops N", "128", "the maximum number of operations in an etcd transaction"),
+    USAGE_COUNTERS(
+            "requests.usageCounters", "", "on", "whether this node counts its clients' traffic for 'top': on or off"),
+    SLOW_REQUEST_THRESHOLD(
+            "requests.slowThreshold",
+            "",
+            "500ms",
+            "the duration from which a request is logged as slow; 0 turns that log off"),
     COMPACTION_MODE(
             "compaction.mode",
             "--auto-compaction-mode MODE",

@@ -13,6 +13,7 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.QUOTA_BACKEND_BYTES;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.SNAPSHOT_COUNT;
+import static io.quorlite.agent.etcd.flags.EtcdFlag.WARNING_UNARY_REQUEST_DURATION;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL;
 
 import io.quorlite.agent.config.Configuration;
@@ -94,6 +95,11 @@ final class NodeConfiguration {
                         ? "10m"
                         : Math.max(100, Math.min(progress.toMillis(), TimeUnit.DAYS.toMillis(1)))
                                 + "ms"); // as etcd treats these values
+        Duration slow = flags.duration(WARNING_UNARY_REQUEST_DURATION); // as in etcd, 0 selects the default
+        put(
+                Key.SLOW_REQUEST_THRESHOLD,
+                WARNING_UNARY_REQUEST_DURATION,
+                slow.isZero() ? Key.SLOW_REQUEST_THRESHOLD.defaultValue() : Math.max(1, slow.toMillis()) + "ms");
         put(Key.CORS, CORS, flags.text(CORS));
         put(Key.AUTH_TOKEN, AUTH_TOKEN, flags.text(AUTH_TOKEN));
         String level = flags.text(LOG_LEVEL).toLowerCase(Locale.ROOT);

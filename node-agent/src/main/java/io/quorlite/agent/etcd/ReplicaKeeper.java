@@ -1,5 +1,6 @@
 package io.quorlite.agent.etcd;
 
+import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
@@ -139,7 +140,7 @@ final class ReplicaKeeper implements AutoCloseable {
     private boolean responds(long memberId) {
         return isReachable(memberId)
                 || store.membership()
-                        .statusOf(memberId)
+                        .statusOf(memberId, NodeStatus.KIND)
                         .handle((status, failure) -> failure == null)
                         .join();
     }

@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 
 /**
  * Redacts anything that looks like a secret from the text files of a support bundle. Those files should contain no
- * secrets; this class guards against text that other software wrote to a log, such as a full command line.
+ * secrets; this class guards against text that other software wrote to a log, such as a full command line. Also
+ * removes the keys, user names and SQL that the slow request log and the warnings about a full store contain.
  */
 final class Redaction {
     private static final String REDACTED = "[redacted]";
@@ -34,10 +35,20 @@ final class Redaction {
     /** A secret in a command-line option, such as {@code --password …}. */
     private static final Pattern OPTION = Pattern.compile("(?i)(--[a-z-]*" + NAMES + "\\s+)[^\\s-]\\S*");
 
+    /** A line of the slow request log, as text or as JSON, in which everything from the user on comes from a client. */
+    private static final Pattern SLOW_REQUEST = Pattern.compile("(\"message\":\")?(slow request method=.*? user=).*");
+    /** The list in a warning about a full store. Each prefix has no spaces, and is followed by its size. */
+    private static final Pattern PREFIXES =
+            Pattern.compile("(?:(?<=Largest prefixes: )|\\G(?<=\\), ))\\S+( \\([^)]*\\)(?:, )?)");
+
     private Redaction() {}
 
     static String of(String text) {
-        String redacted = KEY.matcher(text).replaceAll(REDACTED);
+        String redacted = SLOW_REQUEST
+                .matcher(text)
+                .replaceAll(found -> found.group(1) == null ? "$2" + REDACTED : "$1$2" + REDACTED + "\"}");
+        redacted = PREFIXES.matcher(redacted).replaceAll(REDACTED + "$1");
+        redacted = KEY.matcher(redacted).replaceAll(REDACTED);
         redacted = TOKEN.matcher(redacted).replaceAll(REDACTED);
         redacted = PLAIN_TOKEN.matcher(redacted).replaceAll("$1" + REDACTED + "$2");
         redacted = IN_ADDRESS.matcher(redacted).replaceAll("$1" + REDACTED + "@");

@@ -1,5 +1,6 @@
 package io.quorlite.agent.kvsql;
 
+import io.quorlite.agent.kubernetes.KubernetesKey;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;

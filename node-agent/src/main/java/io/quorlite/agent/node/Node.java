@@ -2,6 +2,7 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.activity.ActivityLog;
 import io.quorlite.agent.activity.Event;
+import io.quorlite.agent.activity.UsageSettings;
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.admin.api.NodeStatus;
@@ -12,6 +13,7 @@ import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.agent.admin.routes.DefragRoute;
 import io.quorlite.agent.admin.routes.RestoreRoute;
 import io.quorlite.agent.admin.routes.RunningConfiguration;
+import io.quorlite.agent.admin.routes.TopRoute;
 import io.quorlite.agent.admin.server.AdminCaller.Access;
 import io.quorlite.agent.admin.server.AdminServer;
 import io.quorlite.agent.admin.server.Routes;
@@ -144,6 +146,7 @@ final class Node implements AutoCloseable {
             frontEnd.serveDefragmentation(defragmentation::defragmentLocally);
         }
         EtcdServer server = register(components, ClientPorts.start(local, settings, folder, security, frontEnd));
+        UsageSettings.of(configuration).applyTo(server.usage());
         Admissions admissions = security == null ? null : security.admissions(store);
         TraceSettings.of(configuration)
                 .ifPresent(tracing -> server.calls()
@@ -173,6 +176,7 @@ final class Node implements AutoCloseable {
                 reloader,
                 reloadableSettings(
                         store,
+                        server,
                         security,
                         backupScheduler,
                         continuous,
@@ -183,6 +187,8 @@ final class Node implements AutoCloseable {
         ActivityLog activity = register(
                 components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         status.reportFsyncs(activity::fsyncs);
+        activity.repeat(server.usage().counters()::tick);
+        activity.repeat(() -> status.space().newWarning().ifPresent(text -> activity.record(Event.Kind.TROUBLE, text)));
         BackupRoute backups = new BackupRoute(
                 store, () -> activity.record(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
         Routes routes = AdminRoutes.create(local, status, running, server, secured, defragmentation)
@@ -197,6 +203,7 @@ final class Node implements AutoCloseable {
                 revision -> activity.record(
                         Event.Kind.BACKUP, "all data was restored from a backup; revisions continue from " + revision));
         StatusPage.add(routes, activity);
+        TopRoute.add(routes, local, server.usage(), status.space());
         AdminServer admin = register(components, new AdminServer(routes));
         CompletableFuture<Void> replaced = new CompletableFuture<>();
         if (security != null && admissions != null) {
@@ -222,6 +229,7 @@ final class Node implements AutoCloseable {
     /** Returns the settings that can change without a restart, each with the action that applies it. */
     private static Map<Key, Consumer<Configuration>> reloadableSettings(
             Datastore store,
+            EtcdServer server,
             @Nullable Security security,
             BackupScheduler backupScheduler,
             ContinuousBackup continuous,
@@ -237,6 +245,9 @@ final class Node implements AutoCloseable {
         changeable.put(Key.SQL_QUOTA, settings -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings)));
         if (security != null) {
             changeable.put(Key.TLS_SAN, settings -> security.extraNames(ExtraNames.of(settings)));
+        }
+        for (Key key : UsageSettings.KEYS) {
+            changeable.put(key, settings -> UsageSettings.of(settings).applyTo(server.usage()));
         }
         for (Key key : HistoryRetention.KEYS) {
             changeable.put(key, settings -> compaction.retention(HistoryRetention.of(settings)));

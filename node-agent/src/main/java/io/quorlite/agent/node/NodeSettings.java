@@ -1,5 +1,6 @@
 package io.quorlite.agent.node;
 
+import io.quorlite.agent.activity.UsageSettings;
 import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.backup.continuous.ContinuousSettings;
 import io.quorlite.agent.config.Addresses;
@@ -125,6 +126,7 @@ public record NodeSettings(
         config.isLogStructured();
         TraceSettings.of(config);
         HistoryRetention.of(config);
+        UsageSettings.of(config);
         // called only for validation
         var unusedScheduled = BackupSettings.of(config, dataDirectory);
         var unusedContinuous = ContinuousSettings.of(config, dataDirectory);

@@ -154,7 +154,9 @@ public final class PageServer implements AutoCloseable {
             return new Response(200, part.get().contentType(), part.get().text());
         }
         String target = exchange.getRequestURI().toString();
-        if (!target.equals(StatusPage.STATUS) && !ACTIVITY.matcher(target).matches()) {
+        if (!target.equals(StatusPage.STATUS)
+                && !target.equals(StatusPage.TOP)
+                && !ACTIVITY.matcher(target).matches()) {
             return Response.error(404, new AgentException(ExitCode.USAGE, "NOT_FOUND", "there is no " + path, ""));
         }
         if (!hasKey(exchange)) {

@@ -1,6 +1,7 @@
 package io.quorlite.agent.restore;
 
 import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.kubernetes.KubernetesLayout;
 import io.quorlite.mvcc.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,7 @@
 package io.quorlite.agent.restore;
 
+import io.quorlite.agent.kubernetes.ApiServerPrefixes;
+import io.quorlite.agent.kubernetes.KubernetesLayout;
 import io.quorlite.agent.kvsql.ScratchSpace;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;

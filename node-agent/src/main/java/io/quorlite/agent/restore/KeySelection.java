@@ -1,7 +1,7 @@
 package io.quorlite.agent.restore;
 
 import io.quorlite.agent.http.KeyText;
-import io.quorlite.agent.kvsql.KubernetesKey;
+import io.quorlite.agent.kubernetes.KubernetesKey;
 import io.quorlite.mvcc.Bytes;
 import java.util.ArrayList;
 import java.util.List;

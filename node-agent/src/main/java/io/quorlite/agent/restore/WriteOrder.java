@@ -1,7 +1,8 @@
 package io.quorlite.agent.restore;
 
 import io.quorlite.agent.http.KeyText;
-import io.quorlite.agent.kvsql.KubernetesKey;
+import io.quorlite.agent.kubernetes.KubernetesKey;
+import io.quorlite.agent.kubernetes.KubernetesLayout;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;

@@ -81,7 +81,7 @@ public final class MemoryMembers implements ClusterMembers {
     }
 
     @Override
-    public void publishStatus(Supplier<CompletableFuture<byte[]>> status) {
+    public void publishStatus(String topic, Supplier<CompletableFuture<byte[]>> status) {
         published = status;
     }
 

@@ -2,6 +2,7 @@ package io.quorlite.agent.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.agent.kubernetes.KubernetesLayout;
 import io.quorlite.mvcc.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -17,7 +17,7 @@ public final class InProcessCommand {
     /** The commands that do not read standard input, use the terminal, handle signals or replace the node's binary. */
     private static final Set<String> SUPPORTED = Set.of(
             "add-node backup certs compact config defrag demote drain events init join kv leave members move-leader promote"
-                    .concat(" recover remove-node reset restore start status stop token undrain weight")
+                    .concat(" recover remove-node reset restore start status stop token top undrain weight")
                     .split(" ", -1));
 
     static {

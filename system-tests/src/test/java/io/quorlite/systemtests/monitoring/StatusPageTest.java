@@ -3,6 +3,9 @@ package io.quorlite.systemtests.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
+import io.quorlite.etcd.proto.rpc.KVGrpc;
+import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.cluster.Commands;
@@ -56,6 +59,7 @@ class StatusPageTest {
         browser.awaitText("Healthy", "0 nodes of 1", "n1", "leader", "n1 started");
         browser.awaitText("Version", "Free disk space", "Fsyncs over 128 ms");
         showsBackups(browser);
+        showsKeysAsText(n1, browser);
 
         // Make every poll return all events. Overlapping requests, as after a tab switch, also return duplicates.
         browser.evaluate("{ const ask = window.fetch; window.fetch = (path, how) =>"
@@ -67,6 +71,7 @@ class StatusPageTest {
 
         cluster.node(3).kill();
         browser.awaitText("Degraded", "Start n3, or remove and replace the failed node", "n3 is unreachable");
+        browser.awaitText("n3 is not counted: no response");
         assertThat(browser.evaluate("document.querySelector('#members .down').innerText"))
                 .contains("n3", "voter", "down", "not reachable");
         assertThat(browser.text()).doesNotContain("Invalid", "undefined", "NaN");
@@ -83,6 +88,16 @@ class StatusPageTest {
         browser.open("about:blank");
         browser.open(address.replaceAll("#.*", ""));
         browser.awaitText("No response", "access key is missing or wrong");
+    }
+
+    private static void showsKeysAsText(AgentNode node, HeadlessBrowser browser) throws Exception {
+        KVGrpc.newBlockingStub(node.channel())
+                .put(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("/<img src=x>/key"))
+                        .build());
+        browser.awaitText("Size with history", "/<img src=x>/");
+        assertThat(browser.evaluate("String(document.querySelectorAll('#top img').length)"))
+                .isEqualTo("0");
     }
 
     /** Replaces parts of the node's responses, because a test cannot make a disk slow or wait for an old backup. */

@@ -71,13 +71,13 @@ final class GroupMembers implements ClusterMembers {
     }
 
     @Override
-    public void publishStatus(Supplier<CompletableFuture<byte[]>> status) {
-        replication.publishStatus(status);
+    public void publishStatus(String topic, Supplier<CompletableFuture<byte[]>> status) {
+        replication.publishStatus(topic, status);
     }
 
     @Override
-    public CompletableFuture<byte[]> statusOf(long memberId) {
-        return replication.statusOf(memberId);
+    public CompletableFuture<byte[]> statusOf(long memberId, String topic) {
+        return replication.statusOf(memberId, topic);
     }
 
     @Override

@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The read-only status page at {@code /ui}. It consists of static files that poll {@code /v1/status} and
- * {@code /v1/activity}; the files contain no cluster data.
+ * The read-only status page at {@code /ui}. It consists of static files that poll {@code /v1/status},
+ * {@code /v1/activity} and {@code /v1/top}; the files contain no cluster data.
  */
 public final class StatusPage {
     public static final String PATH = "/ui";
     public static final String STATUS = "/v1/status";
     public static final String ACTIVITY = "/v1/activity";
+    public static final String TOP = "/v1/top";
 
     /** The Content-Security-Policy, which forbids external resources and framing. */
     public static final String SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
@@ -33,6 +34,8 @@ public final class StatusPage {
             "/ui/page.js",
             "text/javascript; charset=utf-8",
             "/ui/charts.js",
+            "text/javascript; charset=utf-8",
+            "/ui/top.js",
             "text/javascript; charset=utf-8",
             "/ui/icon.svg",
             "image/svg+xml");

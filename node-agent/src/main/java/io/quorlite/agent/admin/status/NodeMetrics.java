@@ -276,6 +276,10 @@ public final class NodeMetrics {
                 .add(clients.unreadBytes());
         text.gauge("quorlite_unread_event_bytes", "Size of watch events queued for clients, in bytes.")
                 .add(clients.queuedWatchBytes());
+        text.counter(
+                        "quorlite_slow_requests_total",
+                        "Number of requests that exceeded the slow request threshold, whether or not they were logged.")
+                .add(clients.usage().slowRequests());
         if (clients.calls().listener() instanceof Traces traces) {
             text.counter(
                             "quorlite_trace_spans_total",

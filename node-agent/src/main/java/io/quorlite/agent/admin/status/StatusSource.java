@@ -1,6 +1,7 @@
 package io.quorlite.agent.admin.status;
 
 import io.quorlite.agent.activity.Fsyncs;
+import io.quorlite.agent.activity.SpaceSurvey;
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.admin.api.NodeStatus;
@@ -65,6 +66,7 @@ public final class StatusSource implements AutoCloseable {
 
     private final LocalNode node;
     private final @Nullable PeerQuery peerQuery;
+    private final SpaceSurvey space;
     private final ExecutorService callers = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("status"));
     private final ExecutorService responder = Executors.newFixedThreadPool(2, DaemonThreads.named("status-reply"));
     private volatile Supplier<@Nullable Fsyncs> fsyncs = () -> null;
@@ -82,7 +84,8 @@ public final class StatusSource implements AutoCloseable {
     public StatusSource(LocalNode node, @Nullable PeerQuery peerQuery) {
         this.node = node;
         this.peerQuery = peerQuery;
-        node.members().publishStatus(this::forPeer);
+        this.space = new SpaceSurvey(node.store());
+        node.members().publishStatus(NodeStatus.KIND, this::forPeer);
     }
 
     /** Collects this node's status for a peer, whose request may arrive while the node stops. Does not block. */
@@ -214,8 +217,24 @@ public final class StatusSource implements AutoCloseable {
                 ClusterSummary.of(local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now);
         return BackupWarnings.withContinuous(summary, ContinuousStatus.of(node.records(), now), now)
                 .withWarnings(LeaderWarnings.of(summary.members(), responses.values(), leaderDomain))
+                .withWarnings(spaceWarnings(local))
                 .withWarnings(ExternalCertificateReport.warnings(node.records(), now))
                 .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
+    }
+
+    /** Returns the space by prefix, which the warnings about a nearly full store use. */
+    public SpaceSurvey space() {
+        return space;
+    }
+
+    private List<ClusterStatus.Warning> spaceWarnings(NodeStatus local) {
+        List<ClusterStatus.Warning> warnings = new ArrayList<>();
+        space.quotaWarning(node.store().status().databaseBytesInUse(), local.quotaBytes())
+                .ifPresent(text -> warnings.add(new ClusterStatus.Warning("W-NEARLY-FULL", text)));
+        if (node.store().indexMemory().isNearLimit()) {
+            warnings.add(new ClusterStatus.Warning("W-HEAP-PREFIXES", space.indexWarning()));
+        }
+        return warnings;
     }
 
     /**
@@ -246,7 +265,7 @@ public final class StatusSource implements AutoCloseable {
     /** Queries a member over its peer connection. */
     private CompletableFuture<ClusterSummary.MemberResponse> queryOverRaft(Member member) {
         return node.members()
-                .statusOf(member.id())
+                .statusOf(member.id(), NodeStatus.KIND)
                 .thenApply(status -> status.length == 0
                         ? ClusterSummary.MemberResponse.NOT_ASKED
                         : ClusterSummary.MemberResponse.of(

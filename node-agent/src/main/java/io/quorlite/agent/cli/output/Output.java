@@ -63,7 +63,10 @@ public final class Output {
             if (primitive.isBoolean()) {
                 return primitive.getAsBoolean();
             }
-            return primitive.isNumber() ? (Object) primitive.getAsLong() : primitive.getAsString();
+            if (!primitive.isNumber()) {
+                return primitive.getAsString();
+            }
+            return primitive.getAsDouble() % 1 == 0 ? (Object) primitive.getAsLong() : (Object) primitive.getAsDouble();
         }
         return null;
     }

@@ -24,6 +24,7 @@ final class EtcdConfigFile {
     /** The flags whose values the file may give as a number of nanoseconds. */
     private static final Set<String> DURATIONS = Set.of(
             EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL.key(),
+            EtcdFlag.WARNING_UNARY_REQUEST_DURATION.key(),
             EtcdFlag.GRPC_KEEPALIVE_MIN_TIME.key(),
             EtcdFlag.GRPC_KEEPALIVE_INTERVAL.key(),
             EtcdFlag.GRPC_KEEPALIVE_TIMEOUT.key());

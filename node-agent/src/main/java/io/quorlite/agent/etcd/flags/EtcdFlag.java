@@ -65,6 +65,7 @@ public enum EtcdFlag {
     AUTH_TOKEN("simple", "The type of auth token: simple, or jwt,sign-method=RS256,priv-key=FILE."),
     AUTH_TOKEN_TTL("300", "The seconds after which an unused simple token expires."),
     BCRYPT_COST("10", "The cost of password hashes, 4 to 31."),
+    WARNING_UNARY_REQUEST_DURATION("500ms", "The duration from which a request is logged as slow."),
     LOG_LEVEL("info", "debug, info, warn, error, panic or fatal."),
     LOG_FORMAT("json", "json or console."),
     LOG_OUTPUTS("default", "The log's destinations: stderr, stdout or files. default means stderr."),

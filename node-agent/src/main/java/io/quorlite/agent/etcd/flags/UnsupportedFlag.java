@@ -50,10 +50,7 @@ public record UnsupportedFlag(String key, boolean isBoolean, Handling handling, 
                 "it switches features of etcd's implementation",
                 "feature-gates enable-lease-checkpoint? enable-lease-checkpoint-persist? downgrade-check-time"
                         + " v2-deprecation wait-cluster-ready-timeout");
-        ignore(
-                all,
-                "it configures etcd's own diagnostics",
-                "enable-pprof? metrics logger warning-apply-duration warning-unary-request-duration");
+        ignore(all, "it configures etcd's own diagnostics", "enable-pprof? metrics logger warning-apply-duration");
         ignore(
                 all,
                 "Quorlite sends traces over OTLP/HTTP; set NODE_AGENT_TRACING_ENDPOINT",

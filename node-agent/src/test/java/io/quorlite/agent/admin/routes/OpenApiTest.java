@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.activity.Activity;
+import io.quorlite.agent.activity.ClusterUsage;
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.CreateTokenRequest;
 import io.quorlite.agent.admin.api.EventsCleanupRequest;
@@ -71,6 +72,7 @@ class OpenApiTest {
             entry("BackupSchedule", BackupScheduleRoute.Schedule.class),
             entry("Certificates", CertificateOperations.CertificatesStatus.class),
             entry("ClusterStatus", ClusterStatus.class),
+            entry("ClusterUsage", ClusterUsage.class),
             entry("DatabaseList", DatabaseRoutes.Names.class),
             entry("DefragResult", DefragRoute.DefragResult.class),
             entry("DrillProof", RestoreDrill.Proof.class),

@@ -1,9 +1,10 @@
 // Polls the node every two seconds and shows its state. Names and messages are untrusted, so they are never inserted as HTML.
 
 import { Chart, clock, element } from "/ui/charts.js";
+import { topTables } from "/ui/top.js";
 
 const PAUSE_MILLIS = 2000;
-const STATUS_EVERY = 2; // fetch the status only on every second poll, because the node must query all other members for it
+const STATUS_EVERY = 2; // fetch the status and the top tables in turns, because the node must query all other members for each
 const KEPT_MILLIS = 600_000;
 const EVENTS_SHOWN = 30;
 const DATABASES_SHOWN = 12;
@@ -199,6 +200,15 @@ async function ask(path) {
   return answer;
 }
 
+/** A failure affects only this section, since a node of an older release has no such tables. */
+async function showTop() {
+  try {
+    at("top").replaceChildren(...topTables(await ask("/v1/top"), size));
+  } catch (failure) {
+    at("top").replaceChildren(element("p", "fair", failure.told ? failure.message : "No response."));
+  }
+}
+
 let round = 0;
 let waiting;
 
@@ -210,6 +220,7 @@ async function refresh() {
     if (activity.started !== seen.started && seen.step) activity = await ask("/v1/activity?after=0");
     showActivity(activity);
     if (round++ % STATUS_EVERY === 0) showStatus(await ask("/v1/status"));
+    else await showTop();
     document.body.classList.remove("stale");
   } catch (failure) {
     round = 0;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.kvsql;
+package io.quorlite.agent.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorlite.agent.restore;
+package io.quorlite.agent.kubernetes;
 
 import io.quorlite.agent.http.KeyText;
 import io.quorlite.mvcc.Bytes;
@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * Finds the prefixes under which Kubernetes API servers store their objects (their {@code --etcd-prefix}), by two keys
  * that every API server creates. Not thread-safe.
  */
-final class ApiServerPrefixes {
+public final class ApiServerPrefixes {
     private static final String SYSTEM_NAMESPACE = "namespaces/kube-system";
     private static final String NODE_PORTS = "ranges/servicenodeports";
     private static final int PREFIXES_MAX = 1_000;
@@ -20,7 +20,7 @@ final class ApiServerPrefixes {
     private final Set<String> withNamespace = new TreeSet<>();
     private final Set<String> withPorts = new HashSet<>();
 
-    void add(Bytes key) {
+    public void add(Bytes key) {
         add(key, SYSTEM_NAMESPACE, withNamespace);
         add(key, NODE_PORTS, withPorts);
     }
@@ -39,7 +39,7 @@ final class ApiServerPrefixes {
     }
 
     /** Returns the prefixes, sorted. Each ends with a slash. */
-    List<String> found() {
+    public List<String> found() {
         return withNamespace.stream().filter(withPorts::contains).toList();
     }
 }

@@ -1,4 +1,4 @@
-package io.quorlite.agent.kvsql;
+package io.quorlite.agent.kubernetes;
 
 import java.util.Arrays;
 import java.util.Map;
@@ -28,7 +28,7 @@ public record KubernetesKey(
             "events.events.k8s.io", "events");
 
     /** Parses a key, or returns null if it is not a Kubernetes key. */
-    static @Nullable KubernetesKey of(String key) {
+    public static @Nullable KubernetesKey of(String key) {
         return of(DEFAULT_PREFIX, key);
     }
 

@@ -1,20 +1,19 @@
-package io.quorlite.agent.restore;
+package io.quorlite.agent.kubernetes;
 
 import io.quorlite.agent.http.KeyText;
-import io.quorlite.agent.kvsql.KubernetesKey;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the keys of several API servers. The default prefix, {@code /registry/}, is always included. Does no I/O. */
-final class KubernetesLayout {
+public final class KubernetesLayout {
     private final List<String> longestFirst;
 
     /** A Kubernetes key, and the prefix of the API server that stores it. */
-    record Located(String etcdPrefix, KubernetesKey key) {}
+    public record Located(String etcdPrefix, KubernetesKey key) {}
 
-    KubernetesLayout(List<String> etcdPrefixes) {
+    public KubernetesLayout(List<String> etcdPrefixes) {
         longestFirst = Stream.concat(etcdPrefixes.stream(), Stream.of(KubernetesKey.DEFAULT_PREFIX))
                 .distinct()
                 .sorted(Comparator.comparing(String::length).reversed())
@@ -22,7 +21,7 @@ final class KubernetesLayout {
     }
 
     /** Parses a key that is encoded with {@link KeyText}. Returns null if no API server stores the key. */
-    @Nullable Located locate(String key) {
+    public @Nullable Located locate(String key) {
         for (String prefix : longestFirst) {
             KubernetesKey parsed = KubernetesKey.of(prefix, key);
             if (parsed != null) {
