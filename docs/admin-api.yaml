@@ -675,6 +675,59 @@ paths:
           description: '`BUSY`: other clients have been reading pages for five seconds.'
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/quotas:
+    get:
+      operationId: listQuotas
+      tags: [Maintenance]
+      summary: List the quotas of key prefixes
+      x-access: read
+      responses:
+        '200':
+          description: All quotas, in the order of their prefixes.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QuotaList'}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: setQuota
+      tags: [Maintenance]
+      summary: Set the quota of a key prefix for the cluster
+      x-access: operate
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QuotaRequest'}
+      responses:
+        '200':
+          description: The quota that was set.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QuotaList'}
+        '400':
+          $ref: '#/components/responses/Error'
+          description: 'A field is invalid, or there are too many quotas. `NO_LIMIT`: the quota would have no limit.'
+        default:
+          $ref: '#/components/responses/Error'
+          description: '`NOT_FINALIZED`: the cluster version is below 0.4.'
+    delete:
+      operationId: removeQuota
+      tags: [Maintenance]
+      summary: Remove the quota of a key prefix
+      x-access: operate
+      parameters:
+        - {name: prefix, in: query, required: true, schema: {type: string}}
+      responses:
+        '200':
+          description: The quota that was removed.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QuotaList'}
+        '400':
+          $ref: '#/components/responses/Error'
+          description: '`NO_QUOTA`: the prefix has no quota.'
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/sql-tokens:
     get:
       operationId: listSqlTokens
@@ -2553,6 +2606,38 @@ components:
           format: int32
           description: The size of the value.
         key: {$ref: '#/components/schemas/KeyText'}
+    QuotaRequest:
+      description: The limits to change. A limit that is absent stays as it is, and 0 lifts a limit.
+      type: object
+      required: [prefix]
+      properties:
+        prefix: {type: string, description: '1 to 128 bytes. A byte that is not printable is written as `\xNN`.'}
+        bytes: {$ref: '#/components/schemas/Int64Input'}
+        keys: {$ref: '#/components/schemas/Int64Input'}
+        writesPerSecond: {$ref: '#/components/schemas/Int64Input'}
+    Quota:
+      description: The limits of a key prefix, where 0 means no limit, and its usage. The bytes and versions include the history.
+      type: object
+      required: [prefix, bytes, keys, writesPerSecond, usedBytes, usedKeys, versions]
+      properties:
+        prefix: {type: string}
+        bytes: {$ref: '#/components/schemas/Int64'}
+        keys: {$ref: '#/components/schemas/Int64'}
+        writesPerSecond: {$ref: '#/components/schemas/Int64'}
+        usedBytes: {$ref: '#/components/schemas/Int64'}
+        usedKeys: {$ref: '#/components/schemas/Int64'}
+        versions: {$ref: '#/components/schemas/Int64'}
+    QuotaList:
+      description: Quotas of key prefixes.
+      type: object
+      required: [quotas, warnings]
+      properties:
+        quotas:
+          type: array
+          items: {$ref: '#/components/schemas/Quota'}
+        warnings:
+          type: array
+          items: {type: string}
     SqlTokenRequest:
       description: A request for an SQL token.
       type: object

@@ -20,6 +20,7 @@ import io.quorlite.agent.cli.data.EventsCommand;
 import io.quorlite.agent.cli.data.ExportCommand;
 import io.quorlite.agent.cli.data.ImportCommand;
 import io.quorlite.agent.cli.data.KvCommand;
+import io.quorlite.agent.cli.data.QuotaCommand;
 import io.quorlite.agent.cli.data.RestoreCommand;
 import io.quorlite.agent.cli.data.SqlCommand;
 import io.quorlite.agent.cli.lifecycle.ConfigCommand;
@@ -65,6 +66,7 @@ public final class NodeAgent {
             new Sub("events", EventsCommand.class),
             new Sub("kv", KvCommand.class),
             new Sub("sql", SqlCommand.class),
+            new Sub("quota", QuotaCommand.class),
             new Sub("compact", MemberCommands.Compact.class),
             new Sub("defrag", DefragCommand.class),
             new Sub("start", LifecycleCommands.Start.class),

@@ -116,6 +116,7 @@ public final class AdminRoutes {
         KeyRows.add(routes, node.store());
         DatabaseRoutes.add(routes, node.store().databases());
         SqlTokenRoutes.add(routes, node.store());
+        QuotaRoutes.add(routes, node.store());
         if (secured != null) {
             JoinOperations joins = new JoinOperations(node, secured.admissions());
             CertificateOperations certificates =

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * another host are left unchanged. Does no I/O.
  */
 public final class SuggestedCommands {
-    private static final Pattern COMMAND =
-            Pattern.compile("node-agent ((?:token|certs|config|recover|backup|upgrade) [a-z][a-z-]*|[a-z][a-z-]*)");
+    private static final Pattern COMMAND = Pattern.compile(
+            "node-agent ((?:token|certs|config|recover|backup|quota|upgrade) [a-z][a-z-]*|[a-z][a-z-]*)");
 
     private static final Pattern REST_OF_COMMAND = Pattern.compile("^[^;\\n]*?(?=node-agent|;|\\n|$)");
 
