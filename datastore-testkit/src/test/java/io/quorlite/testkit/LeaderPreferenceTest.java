@@ -9,6 +9,7 @@ import io.quorlite.internal.membership.UpgradeLease;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Hunt;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.util.concurrent.TimeUnit;
@@ -109,6 +110,7 @@ class LeaderPreferenceTest {
     }
 
     @Test
+    @Hunt
     void leaderMovesIntoLeaderDomainButManualTransferStaysInEffect() throws Exception {
         membership().setFailureDomain(id(b), "site-b").join();
         membership().setLeaderDomain("site-b").join();
