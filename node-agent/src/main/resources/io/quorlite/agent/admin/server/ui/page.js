@@ -72,7 +72,7 @@ function member(one, mixed) {
   const item = element("li", one.state);
   const colour = { healthy: "good", down: "bad" }[one.state] || "fair";
   const head = element("div", "head");
-  const role = one.leader ? "leader" : one.role;
+  const role = (one.leader ? "leader" : one.role) + (one.leaderPreference === "arbiter" ? ", arbiter" : "");
   head.append(element("h3", "", one.name), element("span", one.leader ? "leads" : "", role + (one.draining ? ", draining" : "")),
     element("span", "state " + colour, one.state + (one.downMillis ? " " + span(Number(one.downMillis)) : "")));
   const left = one.certNotAfter && new Date(one.certNotAfter) - Date.now();
