@@ -26,8 +26,10 @@ final class UsageTable {
     /** Random, so that clients cannot choose names that share a set. */
     private static final long SEED = ThreadLocalRandom.current().nextLong();
 
-    private final long[] hashes; // 0 marks a free row; the used rows of a set come first
-    private final Row[] rows;
+    private final int size;
+    // Both arrays are empty until the first name is added, so that an idle member allocates next to nothing.
+    private long[] hashes = {}; // 0 marks a free row; the used rows of a set come first
+    private Row[] rows = {};
     private final @Nullable UsageTable parent;
     private final int parentDepth;
 
@@ -52,8 +54,7 @@ final class UsageTable {
 
     /** Creates a table that adds evicted counts to {@code parent}, under the first {@code parentDepth} directory levels. */
     UsageTable(int size, @Nullable UsageTable parent, int parentDepth) {
-        this.hashes = new long[size];
-        this.rows = new Row[size];
+        this.size = size;
         this.parent = parent;
         this.parentDepth = parentDepth;
     }
@@ -69,6 +70,10 @@ final class UsageTable {
     }
 
     private Row row(byte[] name, int length) {
+        if (hashes.length == 0) {
+            rows = new Row[size];
+            hashes = new long[size];
+        }
         long hash = hash(name, length);
         int first = (int) (hash >>> 32) & (hashes.length - WAYS);
         for (int at = first; at < first + WAYS; at++) {
