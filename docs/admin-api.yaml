@@ -2231,7 +2231,7 @@ components:
           description: The `--etcd-prefix` of the API server that owns a resource or namespace.
         perSecond: {$ref: '#/components/schemas/Traffic'}
     SpaceTables:
-      description: The largest groups of keys. Absent until the first scan of the key index has finished.
+      description: The largest groups of keys. Absent while the key index is being scanned and there is no recent result.
       type: object
       required: [apiServers, prefixes, namespaces]
       properties:

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * {@code nodes} is sorted, largest first. All text from clients is escaped to printable characters.
  *
  * @param apiServers empty unless there are several Kubernetes API servers
- * @param space null until the first scan of the key index has finished
+ * @param space null while the key index is being scanned and there is no recent result
  */
 public record ClusterUsage(
         List<NodeRow> nodes,

@@ -41,6 +41,9 @@ public final class SpaceSurvey {
 
     private static final int PAUSE_FACTOR = 20;
     private static final long WAIT_MILLIS = 1_000;
+    /** The time after a scan is due from which the previous result is no longer shown while that scan runs. */
+    private static final long OUTDATED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final Group NO_NAMESPACE = Group.of("");
 
     private final Datastore store;
@@ -56,7 +59,7 @@ public final class SpaceSurvey {
         this.store = store;
     }
 
-    /** Returns a recent result, or null if the first scan has not finished. Waits for a scan for at most a second. */
+    /** Returns a recent result, or null if there is none yet. Waits for a scan for at most a second. */
     public @Nullable Space recent() {
         refresh()
                 .copy()
@@ -68,6 +71,9 @@ public final class SpaceSurvey {
 
     private synchronized CompletableFuture<Void> refresh() {
         if (scanning.isDone() && (latest == null || System.nanoTime() - staleNanos >= 0)) {
+            if (System.nanoTime() - staleNanos > OUTDATED_NANOS) {
+                latest = null;
+            }
             scanning = CompletableFuture.runAsync(
                     () -> {
                         long begunNanos = System.nanoTime();
@@ -162,7 +168,7 @@ public final class SpaceSurvey {
     }
 
     /**
-     * Returns a sentence with the three largest prefixes, or an empty string before the first scan has finished. The
+     * Returns a sentence with the three largest prefixes, or an empty string if there is no recent scan yet. The
      * support bundle finds the prefixes by this form. Their spaces are escaped, so a key cannot pose as advice.
      */
     private String largest(ToLongFunction<SpaceUsage> size, Function<SpaceUsage, String> text) {

@@ -58,6 +58,14 @@ class NodeConfigurationTest {
     }
 
     @Test
+    void warningDurationSetsTheSlowRequestThreshold() {
+        assertThat(load("--warning-unary-request-duration=1.5s", Map.of()).duration(Key.SLOW_REQUEST_THRESHOLD))
+                .isEqualTo(Duration.ofMillis(1_500));
+        assertThat(load("--warning-unary-request-duration=0", Map.of()).duration(Key.SLOW_REQUEST_THRESHOLD))
+                .isEqualTo(Duration.ofMillis(500));
+    }
+
+    @Test
     void raisesQuotaThatAnEmptyDatabaseWouldExceed() {
         NodeSettings settings = NodeSettings.ofFrontEnd(load("--quota-backend-bytes=53248", Map.of()), folder);
 

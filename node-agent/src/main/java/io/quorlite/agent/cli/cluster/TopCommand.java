@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description =
-                "Shows who loads and fills the cluster: traffic by user, address and prefix, space by prefix, the"
+                "Shows the cluster's traffic by user, address and prefix, space by prefix, the"
                         + " most rewritten keys and the slowest SQL statements. Exits with 12 if a node's counters are missing.",
         footer = {"", "In a terminal, the tables refresh every two seconds until Ctrl-C. Other output is printed once."
         })
