@@ -49,8 +49,12 @@ public final class CompareBenchmark implements Callable<Integer> {
     private static final int WEAR_MINUTES = 15;
 
     /** The launcher's variables that change the results, and so belong to the recorded command line. */
-    private static final List<String> LAUNCHER_VARIABLES =
-            List.of("NODE_AGENT_PROFILE", "NODE_AGENT_HEAP", "NODE_AGENT_JAVA_OPTIONS");
+    private static final List<String> LAUNCHER_VARIABLES = List.of(
+            "NODE_AGENT_PROFILE",
+            "NODE_AGENT_HEAP",
+            "NODE_AGENT_JAVA_OPTIONS",
+            "NODE_AGENT_REQUESTS_USAGE_COUNTERS",
+            "NODE_AGENT_REQUESTS_SLOW_THRESHOLD");
 
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
