@@ -18,12 +18,16 @@ import io.quorlite.datastore.StoreClient;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.RaftLog;
+import io.quorlite.internal.node.ReplicationFactory;
+import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
@@ -56,12 +60,17 @@ class PrefixQuotasTest {
 
     @BeforeEach
     void open() throws Exception {
+        store = open("n1", RaftLog::create);
+    }
+
+    private Datastore open(String name, ReplicationFactory replication) throws Exception {
         MemberEnvironment real = MemberEnvironment.REAL;
-        store = DatastoreAccess.open(
-                DatastoreConfig.builder(temp.resolve("n1"))
+        return DatastoreAccess.open(
+                DatastoreConfig.builder(temp.resolve(name))
+                        .name(name)
                         .quotaBytes(STORAGE_BYTES)
                         .build(),
-                RaftLog::create,
+                replication,
                 new MemberEnvironment(
                         () -> 0, real.random(), real.threads(), real.stores(), real.volumes(), real.heap()));
     }
@@ -223,6 +232,22 @@ class PrefixQuotasTest {
         }
         assertThat(kindOf(writes.get(10))).isEqualTo(Kind.OVERLOADED);
         assertThatThrownBy(() -> get(writes.get(11))).hasMessageContaining("quota of 5 writes per second");
+    }
+
+    @Test
+    void writesThroughAnotherMemberUseUpTheRate() throws Exception {
+        MemoryGroup group = new MemoryGroup(List.of(
+                new Member(1, "m1", new PeerAddress("127.0.0.1", 1), false),
+                new Member(2, "m2", new PeerAddress("127.0.0.1", 2), true)));
+        try (Datastore first = open("m1", (config, identity, directory) -> group.member(1));
+                Datastore second = open("m2", (config, identity, directory) -> group.member(2))) {
+            set(first, "/a/", 0, 0, 1);
+            get(first.put(put("/a/1", 100)));
+            get(second.put(put("/a/2", 100)));
+            get(first.put(put("/b/", 100)));
+
+            assertThat(kindOf(first.put(put("/a/3", 100)))).isEqualTo(Kind.OVERLOADED);
+        }
     }
 
     @Test

@@ -46,6 +46,7 @@ class CliContractTest {
         is("NewCluster", 0, "init", "--name", "n1", "--advertise", n1.address());
         checkQueryCommands();
         checkMutatingCommands();
+        checkQuotas();
         checkLiveSettings();
         checkLifecycleCommands();
     }
@@ -106,6 +107,23 @@ class CliContractTest {
         error(2, "inspect", "-f", bundle + "/nowhere");
         error(5, "drain");
         error(5, "demote", "n1");
+    }
+
+    private void checkQuotas() throws Exception {
+        String prefix = "/a b+&\\xff/";
+        is("QuotaList", 0, "quota", "set", prefix, "--bytes", "1TiB", "--keys", "5");
+        is("QuotaList", 0, "quota", "set", prefix, "--keys", "none", "--writes-per-second", "7");
+        JsonObject list = is("QuotaList", 0, "quota", "list");
+        JsonObject quota = list.getAsJsonArray("quotas").get(0).getAsJsonObject();
+        assertThat(List.of("prefix", "bytes", "keys", "writesPerSecond"))
+                .map(field -> quota.get(field).getAsString())
+                .containsExactly(prefix, Long.toString(1L << 40), "0", "7");
+        assertThat(list.get("warnings").toString()).contains("storage.quotaBytes");
+        error(2, "quota", "set", prefix, "--keys", "0");
+        error(2, "quota", "set", "", "--keys", "1");
+        error(2, "quota", "set", "/other/", "--keys", "none");
+        is("QuotaList", 0, "quota", "remove", prefix);
+        assertThat(n1.exits(2, "quota", "remove", prefix).err()).contains("node-agent quota list --data-dir");
     }
 
     private void checkLiveSettings() throws Exception {

@@ -2,6 +2,7 @@ package io.quorlite.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.pki.Pem;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
@@ -125,7 +126,11 @@ class FormerReleaseTest {
 
     private static void finalizeUpgrade(AgentNode node, Release previous) throws Exception {
         assertThat(node.status().get("clusterVersion").getAsString()).isEqualTo(previous.toString());
+        assertThat(node.exits(ExitCode.VERSION_SKEW.number(), "quota", "set", "/tenant/", "--keys", "1")
+                        .err())
+                .contains("upgrade finalize");
         node.ok("upgrade", "finalize", "--yes");
+        node.ok("quota", "set", "/tenant/", "--keys", "1");
         assertThat(node.status().get("clusterVersion").getAsString()).isEqualTo(Release.THIS.toString());
     }
 

@@ -16,6 +16,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class StatusMapperTest {
+    @ParameterizedTest
+    @EnumSource(names = {"NO_SPACE", "OVERLOADED"})
+    void prefixQuotaKeepsItsOwnMessage(Kind kind) {
+        Status status = StatusMapper.of(DatastoreException.prefixQuota(kind, "the prefix /a/ is full"));
+
+        assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(status.getDescription()).isEqualTo("the prefix /a/ is full");
+    }
+
     /** The exact status codes and messages that etcd clients match on. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
