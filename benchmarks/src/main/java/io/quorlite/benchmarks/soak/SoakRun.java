@@ -11,7 +11,7 @@ import io.quorlite.benchmarks.soak.samples.Recording;
 import io.quorlite.benchmarks.soak.samples.Sampler;
 import io.quorlite.benchmarks.soak.traffic.AbortSignal;
 import io.quorlite.benchmarks.soak.traffic.MemberClient;
-import io.quorlite.benchmarks.soak.traffic.Traffic;
+import io.quorlite.benchmarks.soak.traffic.SoakTraffic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,8 +54,8 @@ final class SoakRun {
                 clients.add(
                         MemberClient.of(member, members.all().get(0).directory().resolve("pki")));
             }
-            try (Traffic traffic =
-                            new Traffic(clients, abortSignal, schedule.eventSeconds(), schedule.compactionSeconds());
+            try (SoakTraffic traffic = new SoakTraffic(
+                            clients, abortSignal, schedule.eventSeconds(), schedule.compactionSeconds());
                     Sampler sampler =
                             new Sampler(members, clients, abortSignal, System.nanoTime(), schedule.sampleSeconds());
                     FullCollections collections = new FullCollections(members.all(), schedule.compactionSeconds());
@@ -75,7 +75,7 @@ final class SoakRun {
         }
     }
 
-    private void watch(double seconds, Traffic traffic, Sampler sampler, Queue<String> news)
+    private void watch(double seconds, SoakTraffic traffic, Sampler sampler, Queue<String> news)
             throws InterruptedException {
         long answered = 0;
         double from = sampler.seconds();
@@ -95,7 +95,7 @@ final class SoakRun {
         }
     }
 
-    private SoakJson.Facts facts(BenchmarkEnvironment environment, Traffic traffic, int backups) {
+    private SoakJson.Facts facts(BenchmarkEnvironment environment, SoakTraffic traffic, int backups) {
         return new SoakJson.Facts(
                 environment, traffic.answered(), traffic.refused(), traffic.changes(), backups, abortSignal.failure());
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RealTime
 @SafetyVerdict
 @SingleJdk
-class TrafficTest {
+class SoakTrafficTest {
     private static final int PER_SECOND = 100;
     private static final long SECONDS_MAX = 60;
 
@@ -61,7 +61,7 @@ class TrafficTest {
 
     @Test
     void correctStoreRaisesNoAlarm() throws Exception {
-        try (Traffic traffic = new Traffic(apis, alarm, 1, 1)) {
+        try (SoakTraffic traffic = new SoakTraffic(apis, alarm, 1, 1)) {
             traffic.start(PER_SECOND);
             awaitAnswered(traffic, 2 * PER_SECOND);
             traffic.settle();
@@ -73,7 +73,7 @@ class TrafficTest {
 
     @Test
     void detectsObjectChangedByAnotherClient() throws Exception {
-        try (Traffic traffic = new Traffic(apis, alarm, 60, 60)) {
+        try (SoakTraffic traffic = new SoakTraffic(apis, alarm, 60, 60)) {
             traffic.start(PER_SECOND);
             awaitAnswered(traffic, PER_SECOND);
             var unused = apis.get(0)
@@ -88,7 +88,7 @@ class TrafficTest {
         }
     }
 
-    private void awaitAnswered(Traffic traffic, long requests) throws InterruptedException {
+    private void awaitAnswered(SoakTraffic traffic, long requests) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
         while (traffic.answered() < requests) {
             assertThat(System.nanoTime()).as("answered " + traffic.answered()).isLessThan(deadline);

@@ -17,7 +17,7 @@ import java.util.function.IntSupplier;
  * Simulates a small cluster's API servers: open-loop requests at a fixed rate to randomly chosen members, and watches
  * on all members. Latency is measured from each request's scheduled time. Thread-safe.
  */
-public final class Traffic implements AutoCloseable {
+public final class SoakTraffic implements AutoCloseable {
     /** The number of worker threads per member, so that a hung member delays only its own requests. */
     private static final int WORKERS = 16;
     /** The queue limit per member. It holds some seconds of traffic, enough for a leader election. */
@@ -53,7 +53,7 @@ public final class Traffic implements AutoCloseable {
      * @param eventSeconds the TTL of Kubernetes events
      * @param compactionSeconds the interval between compactions
      */
-    public Traffic(List<MemberClient> clients, AbortSignal alarm, long eventSeconds, long compactionSeconds) {
+    public SoakTraffic(List<MemberClient> clients, AbortSignal alarm, long eventSeconds, long compactionSeconds) {
         this.clients = List.copyOf(clients);
         this.alarm = alarm;
         for (int i = 0; i < clients.size(); i++) {
