@@ -27,7 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,21 +53,30 @@ class HostedControlPlanesIT {
     private AgentCluster cluster;
     private AgentNode node;
 
-    @Test
-    void filledAndFloodedTenantDoesNotStopTheOtherAndCanCleanUp() throws Exception {
+    @BeforeEach
+    void start() throws Exception {
         KubePrograms.require("kube-apiserver");
         KubePrograms.require("kube-controller-manager");
         Assumptions.assumeTrue(Etcdctl.isInstalled(), "etcdctl is not installed");
-        try (AgentCluster started = AgentCluster.of(3)) {
-            cluster = started;
-            node = cluster.node(1);
-            try (ControlPlane noisy = tenant("noisy");
-                    ControlPlane quiet = tenant("quiet")) {
-                Etcdctl.run(node, "user", "add", "root", "--no-password");
-                Etcdctl.run(node, "user", "grant-role", "root", "root");
-                Etcdctl.run(node, "auth", "enable");
-                Diagnostics.saveOnFailure(cluster, () -> run(noisy, quiet));
-            }
+        cluster = AgentCluster.of(3);
+        node = cluster.node(1);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void filledAndFloodedTenantDoesNotStopTheOtherAndCanCleanUp() throws Exception {
+        try (ControlPlane noisy = tenant("noisy");
+                ControlPlane quiet = tenant("quiet")) {
+            Etcdctl.run(node, "user", "add", "root", "--no-password");
+            Etcdctl.run(node, "user", "grant-role", "root", "root");
+            Etcdctl.run(node, "auth", "enable");
+            Diagnostics.saveOnFailure(cluster, () -> run(noisy, quiet));
         }
     }
 
@@ -128,7 +139,7 @@ class HostedControlPlanesIT {
     }
 
     private void fill(ConfigMaps objects) throws Exception {
-        Response response = null;
+        Response response = objects.create("first", "");
         for (int size = 200_000; size > 0; size /= 10) {
             do {
                 response = objects.create("n" + names.incrementAndGet(), "x".repeat(size));
