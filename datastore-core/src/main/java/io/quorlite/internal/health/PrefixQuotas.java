@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Enforces the {@link PrefixQuota}s on the member that receives a write, before the write is proposed. A write first
  * waits for the write rate, and is then checked against the space in the key index plus this member's writes in flight.
- * In that order, the rate also slows down a client that retries against a full quota. Thread-safe; does not block.
+ * Frequent errors are delayed, because kube-apiserver's clients do not back off. Thread-safe; does not block.
  */
 public final class PrefixQuotas {
     /** A caller with all permissions whose writes no prefix quota limits. It is recognized by identity. */
@@ -239,8 +239,7 @@ public final class PrefixQuotas {
                 }
             }
             if (slowest != null) {
-                boolean fits = waitingBytes + heapBytes <= waitingBytesMax
-                        && slowest.waitingBytes < waitingBytesMax / WAITING_QUOTA_DIVISOR;
+                boolean fits = mayWait(slowest);
                 if (!fits || waitNanos > WAIT_NANOS_MAX) {
                     // Delay the error too, or the clients that exceed the rate would retry in a tight loop.
                     Runnable rejection = rejection(slowest, Kind.OVERLOADED, slowest.rateError());
@@ -254,6 +253,11 @@ public final class PrefixQuotas {
                 }
             }
             return slowest == null ? this::checkSpace : delayed(slowest, waitNanos, this::checkSpace);
+        }
+
+        private boolean mayWait(QuotaAccount account) {
+            return waitingBytes + heapBytes <= waitingBytesMax
+                    && account.waitingBytes < waitingBytesMax / WAITING_QUOTA_DIVISOR;
         }
 
         private Runnable delayed(QuotaAccount account, long nanos, Runnable step) {
@@ -297,7 +301,9 @@ public final class PrefixQuotas {
                 QuotaAccount account = each.getKey();
                 String error = account.spaceError(usage(account.quota().prefix()), each.getValue(), writeClass);
                 if (error != null) {
-                    return rejection(account, Kind.NO_SPACE, error);
+                    Runnable rejection = rejection(account, Kind.NO_SPACE, error);
+                    long delayNanos = account.rejectionDelayNanos(nanoClock.getAsLong(), WAIT_NANOS_MAX);
+                    return delayNanos > 0 && mayWait(account) ? delayed(account, delayNanos, rejection) : rejection;
                 }
             }
             demand.forEach(QuotaAccount::reserve);

@@ -11,12 +11,16 @@ import org.jspecify.annotations.Nullable;
 final class QuotaAccount {
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The rate above which a member delays the errors of a full quota, so that clients cannot retry in a tight loop. */
+    private static final int REJECTIONS_PER_SECOND = 5;
+
+    private final WriteRate rejections;
     private final Map<WriteClass, WriteRate> rates = new EnumMap<>(WriteClass.class);
     private volatile PrefixQuota quota;
     private Growth inFlight = Growth.NONE;
     private long nextWarningNanos;
 
-    /** The heap bytes of the writes that wait for this quota's write rate. */
+    /** The heap bytes of the writes that wait for this quota's write rate or for a delayed error. */
     long waitingBytes;
 
     /** The most that a write adds to a prefix. */
@@ -34,6 +38,7 @@ final class QuotaAccount {
 
     QuotaAccount(PrefixQuota quota, long nowNanos) {
         this.quota = quota;
+        this.rejections = new WriteRate(REJECTIONS_PER_SECOND, nowNanos);
         this.nextWarningNanos = nowNanos;
     }
 
@@ -69,6 +74,15 @@ final class QuotaAccount {
                     + " keys; delete keys, or raise the quota";
         }
         return null;
+    }
+
+    /** Counts a {@link #spaceError}, and returns the nanoseconds by which to delay it, at most {@code nanosMax}. */
+    long rejectionDelayNanos(long nowNanos, long nanosMax) {
+        long waitNanos = rejections.waitNanos(nowNanos);
+        if (waitNanos <= nanosMax) {
+            rejections.charge(nowNanos);
+        }
+        return Math.min(waitNanos, nanosMax);
     }
 
     String rateError() {

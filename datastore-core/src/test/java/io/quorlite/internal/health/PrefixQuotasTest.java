@@ -15,6 +15,7 @@ import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.StoreClient;
+import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.RaftLog;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,7 @@ class PrefixQuotasTest {
     @TempDir
     Path temp;
 
+    private final List<ScheduledExecutorService> timers = new ArrayList<>();
     private Datastore store;
 
     @BeforeEach
@@ -72,7 +75,16 @@ class PrefixQuotasTest {
                         .build(),
                 replication,
                 new MemberEnvironment(
-                        () -> 0, real.random(), real.threads(), real.stores(), real.volumes(), real.heap()));
+                        () -> 0,
+                        real.random(),
+                        (member, readThreads) -> {
+                            NodeThreads threads = real.threads().start(member, readThreads);
+                            timers.add(threads.timer());
+                            return threads;
+                        },
+                        real.stores(),
+                        real.volumes(),
+                        real.heap()));
     }
 
     @AfterEach
@@ -248,6 +260,22 @@ class PrefixQuotasTest {
 
             assertThat(kindOf(first.put(put("/a/3", 100)))).isEqualTo(Kind.OVERLOADED);
         }
+    }
+
+    @Test
+    void frequentErrorsOfAFullQuotaAreDelayed() throws Exception {
+        set(store, "/a/", 1, 0, 0);
+        for (int i = 0; i < 5; i++) {
+            assertThat(store.put(put("/a/k", 100))).isCompletedExceptionally();
+        }
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        var unused = timers.get(0).submit(release::join);
+        CompletableFuture<?> delayed = store.put(put("/a/k", 100));
+        boolean doneWithoutTimer = delayed.isDone();
+        release.complete(null);
+
+        assertThat(doneWithoutTimer).isFalse();
+        assertThat(kindOf(delayed)).isEqualTo(Kind.NO_SPACE);
     }
 
     @Test

@@ -155,10 +155,13 @@ class HostedControlPlanesIT {
         List<Long> alone = new ArrayList<>();
         List<Long> beside = new ArrayList<>();
         write(bystander, new ArrayList<>());
+        long requestsBefore = names.get();
         for (int round = 0; round < ROUNDS; round++) {
             write(bystander, alone);
             assertThat(flood(flooded, () -> write(bystander, beside))).isZero();
         }
+        System.out.println(
+                "rejected requests of the flood: " + (names.get() - requestsBefore - alone.size() - beside.size()));
         double ratio = p99Millis(beside) / p99Millis(alone);
         System.out.printf(
                 Locale.ROOT,
