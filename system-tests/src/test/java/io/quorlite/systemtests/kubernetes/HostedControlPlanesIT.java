@@ -269,7 +269,14 @@ class HostedControlPlanesIT {
         bystander.create("newest", "").expect(201);
         node.ok("quota", "set", "/noisy/", "--bytes", "1");
 
-        node.ok("restore", backup.toString(), "--prefix", "/noisy/", "--yes");
+        node.ok(
+                "restore",
+                backup.toString(),
+                "--prefix",
+                "/noisy/",
+                "--yes",
+                "--undo-dir",
+                plane.folder().toString());
 
         assertThat(ConfigMaps.version(kept.get("config").expect(200)).content()).isEqualTo("original");
         kept.get("late").expect(404);
