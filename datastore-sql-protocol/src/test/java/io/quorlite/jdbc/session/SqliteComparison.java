@@ -69,7 +69,10 @@ public final class SqliteComparison implements AutoCloseable {
         assertThat(answer(reading, SCHEMA)).isEqualTo(answer(sqlite, SCHEMA));
         for (@Nullable Object[] table :
                 rows(sqlite.execute(Request.of(TABLES)).all().get(0)).first().rows()) {
-            String sql = "SELECT * FROM main.\"" + String.valueOf(table[0]).replace("\"", "\"\"") + '"';
+            String name = String.valueOf(table[0]);
+            // ANALYZE visits the tables in the order of a hash table, whose size depends on the earlier schemas.
+            String order = name.startsWith("sqlite_stat") ? " ORDER BY tbl, idx" : "";
+            String sql = "SELECT * FROM main.\"" + name.replace("\"", "\"\"") + '"' + order;
             assertThat(answer(reading, sql))
                     .as(() -> sql + " after:\n" + String.join(";\n", done))
                     .isEqualTo(answer(sqlite, sql));

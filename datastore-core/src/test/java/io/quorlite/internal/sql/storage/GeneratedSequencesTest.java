@@ -62,6 +62,23 @@ class GeneratedSequencesTest {
         }
     }
 
+    /** Runs a sequence with ANALYZE after a large schema has grown the leader's hash table of tables. */
+    @Test
+    void statisticsMatchInAnyOrder() throws Exception {
+        try (InMemoryCluster group = new InMemoryCluster(directory)) {
+            SessionSource member = group.sources().get(0);
+            try (SqliteComparison both = new SqliteComparison(member.open(), directory.resolve("plain.db"))) {
+                for (int i = 0; i < 100; i++) {
+                    both.run("CREATE TABLE earlier" + i + "(x)");
+                }
+                both.clear();
+            }
+            try (SqliteComparison both = new SqliteComparison(member.open(), directory.resolve("plain.db"))) {
+                sequence(887_907_215, both, group.sources());
+            }
+        }
+    }
+
     /** Runs unclaimed sequences on one cluster until none is left. */
     private static void run(Path directory, AtomicInteger next, int sequences) throws Exception {
         try (InMemoryCluster group = new InMemoryCluster(directory)) {
