@@ -97,6 +97,25 @@ public final class SqliteComparison implements AutoCloseable {
         run("COMMIT");
     }
 
+    /**
+     * Runs {@code VACUUM} on both databases while every table has an index. Quorlite keeps all rowids, whereas SQLite
+     * renumbers the rows of a table without an index.
+     */
+    public void vacuumKeepingRowids() throws SessionException {
+        // Shadow tables are found by name, because pragma_table_list misses them if a TEMP table hides their virtual
+        // table.
+        String all =
+                "SELECT name FROM main.sqlite_schema t WHERE type = 'table' AND rootpage > 0 AND name NOT LIKE 'sqlite%'"
+                        + " AND NOT EXISTS (SELECT 1 FROM main.sqlite_schema v"
+                        + " WHERE v.type = 'table' AND v.rootpage = 0 AND t.name GLOB v.name || '_*')";
+        List<String> tables = rows(sqlite.execute(Request.of(all)).all().get(0)).first().rows().stream()
+                .map(row -> String.valueOf(row[0]))
+                .toList();
+        tables.forEach(table -> run("CREATE INDEX main.rowids_" + table + " ON " + table + "(1 + 1)"));
+        run("VACUUM");
+        tables.forEach(table -> run("DROP INDEX main.rowids_" + table));
+    }
+
     /** Drops all views and tables on both databases, in one transaction. */
     public void clear() throws SessionException {
         run("BEGIN IMMEDIATE");

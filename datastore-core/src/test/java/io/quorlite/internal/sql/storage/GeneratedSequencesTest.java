@@ -79,6 +79,15 @@ class GeneratedSequencesTest {
         }
     }
 
+    @Test
+    void rowidsMatchAfterVacuumOfTableWithGaps() throws Exception {
+        try (InMemoryCluster group = new InMemoryCluster(directory);
+                SqliteComparison both =
+                        new SqliteComparison(group.sources().get(0).open(), directory.resolve("plain.db"))) {
+            sequence(269_913_371, both, group.sources());
+        }
+    }
+
     /** Runs unclaimed sequences on one cluster until none is left. */
     private static void run(Path directory, AtomicInteger next, int sequences) throws Exception {
         try (InMemoryCluster group = new InMemoryCluster(directory)) {
@@ -100,7 +109,11 @@ class GeneratedSequencesTest {
         SequenceGenerator generator = new SequenceGenerator(new Simulation(seed));
         for (int i = 0; i < STATEMENTS || generator.isInSeries(); i++) {
             SequenceGenerator.Generated drawn = generator.next();
-            both.run(drawn.sql(), drawn.values());
+            if (drawn.sql().equals("VACUUM")) {
+                both.vacuumKeepingRowids();
+            } else {
+                both.run(drawn.sql(), drawn.values());
+            }
         }
         both.run("COMMIT");
         SequenceGenerator.defaultSettings().forEach(both::run);
