@@ -116,7 +116,7 @@ class LeaderPreferenceTest {
         membership().setLeaderDomain("site-b").join();
         awaitLeader(b);
 
-        b.store().transferLeadership(0).join();
+        b.store().transferLeadership(id(a)).join();
         assertThat(cluster.leader()).isSameAs(a);
         long term = term(a);
         TimeUnit.SECONDS.sleep(22); // longer than A's second wait for B
