@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param joining whether the member has not yet been assigned its first role
  * @param draining whether an operator wants the member to be neither a voter nor the leader
  * @param stopping whether the member is shutting down gracefully; cleared at its next start
- * @param arbiter whether the member leads only if no other voter can. Release 0.3 would drop this attribute
+ * @param arbiter whether the member leads only if no other voter can. Set it only with cluster version 0.4, because a
+ *     member of release 0.3 drops the attribute when it rewrites the record
  */
 public record MemberAttributes(
         String failureDomain,
@@ -96,6 +97,7 @@ public record MemberAttributes(
         return new MemberAttributes(newDomain, weight, label, wish, joining, draining, stopping, arbiter);
     }
 
+    /** Returns a copy that marks the member as an arbiter, or as an ordinary member. */
     public MemberAttributes arbiter(boolean now) {
         return new MemberAttributes(failureDomain, weight, label, wish, joining, draining, stopping, now);
     }
