@@ -335,7 +335,7 @@
       </properties>
     </profile>
 
-    <!-- A module with an API baseline must stay binary and source compatible with the previous release: docs/releasing.md -->
+    <!-- A module with an API baseline must stay binary and source compatible with the previous release: docs/development/releasing.md -->
     <profile>
       <id>api-compatibility</id>
       <activation>

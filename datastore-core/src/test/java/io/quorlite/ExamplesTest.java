@@ -67,8 +67,8 @@ class ExamplesTest {
                 "src/main/java/io/quorlite/datastore/Datastore.java",
                 "src/main/java/io/quorlite/locks/package-info.java",
                 "../README.md",
-                "../docs/embedding.md",
-                "../docs/locks.md"
+                "../docs/guides/embedding.md",
+                "../docs/guides/locks.md"
             })
     void compilesAndRuns(Path page) throws Exception {
         Pattern examples = page.toString().endsWith(".md") ? IN_MARKDOWN : IN_JAVADOC;

@@ -20,7 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Tests the configuration lines in docs/sql-frameworks.md for frameworks that do not recognize the URL. */
+/** Tests the configuration lines in docs/guides/sql-frameworks.md for frameworks that do not recognize the URL. */
 @SingleJdk
 class FrameworkSetupTest {
     @TempDir

@@ -7,7 +7,7 @@ import io.quorlite.server.internal.metrics.Descriptors;
 /**
  * The resource limits that all clients of a {@code GrpcServer} share, so that clients cannot use up the memory and file
  * descriptors that the store needs. The defaults are derived from the process's heap, direct memory and file descriptor
- * limit; see {@code docs/limits.md}. All values must be positive.
+ * limit; see {@code docs/reference/limits.md}. All values must be positive.
  *
  * @param connectionsMax the limit of open connections, split equally if the server has both TCP and Unix sockets;
  *     further connections wait in the kernel's backlog

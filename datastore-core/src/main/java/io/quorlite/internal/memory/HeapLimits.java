@@ -1,7 +1,7 @@
 package io.quorlite.internal.memory;
 
 /**
- * The limits that follow from a member's maximum heap. {@code docs/limits.md} lists them.
+ * The limits that follow from a member's maximum heap. {@code docs/reference/limits.md} lists them.
  *
  * @param heapBytes the JVM's maximum heap
  */

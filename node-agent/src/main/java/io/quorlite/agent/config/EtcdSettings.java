@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Hints for users who pass etcd's settings: the equivalent setting, or why none is needed. */
 public final class EtcdSettings {
-    private static final String CERTIFICATES = "init and join issue a node's certificates; see docs/security.md";
+    private static final String CERTIFICATES = "init and join issue a node's certificates; see docs/operations/security.md";
     private static final String GROWING = "add nodes with add-node and join";
     private static final String LOG = "use --log-level and --log-format; a background node logs to node.log";
     private static final String ALWAYS = "this feature is always enabled";
@@ -29,7 +29,7 @@ public final class EtcdSettings {
             entry("max-wals", "--snapshot-entries and --log-tail-entries control Raft log retention"),
             entry(
                     "max-concurrent-streams",
-                    "the limit is derived from the heap size, NODE_AGENT_HEAP; see docs/limits.md"),
+                    "the limit is derived from the heap size, NODE_AGENT_HEAP; see docs/reference/limits.md"),
             entry("max-learners", "use --standbys N"),
             entry("wal-dir", "the Raft log is always stored in the data directory, --data-dir"),
             entry("unsafe-no-fsync", "fsync cannot be disabled; every acknowledged write is durable"),
@@ -47,7 +47,7 @@ public final class EtcdSettings {
             entry("log-outputs", LOG),
             entry("enable-log-rotation", LOG),
             entry("log-rotation-config-json", LOG),
-            entry("enable-distributed-tracing", "set tracing.endpoint; see docs/monitoring.md"),
+            entry("enable-distributed-tracing", "set tracing.endpoint; see docs/operations/monitoring.md"),
             entry("cert-file", CERTIFICATES),
             entry("key-file", CERTIFICATES),
             entry("trusted-ca-file", CERTIFICATES),

@@ -125,7 +125,7 @@ final class NodeConfiguration {
         long used = Math.max(min, Math.min(wanted, max));
         if (used != wanted) {
             warnings.add(flag + " is " + wanted + ", but Quorlite uses " + used
-                    + ", and rejects only the requests above that limit; see docs/etcd-differences.md");
+                    + ", and rejects only the requests above that limit; see docs/reference/etcd-differences.md");
         }
         return used;
     }

@@ -118,7 +118,7 @@ final class ReplicaKeeper implements AutoCloseable {
         ClusterListing listing = ClusterListing.of(store);
         if (!status.isLeader() || !listing.current()) {
             return JoinResponse.refused(
-                    "has data, but no quorum; if a quorum of the volumes is lost, see docs/container.md");
+                    "has data, but no quorum; if a quorum of the volumes is lost, see docs/guides/container.md");
         }
         PeerAddress address = replicas.address(ordinal);
         for (Listed old : listing.members()) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * The generator of {@code docs/cli-reference.md}. It reads the picocli model rather than the rendered help, so the page
+ * The generator of {@code docs/reference/cli-reference.md}. It reads the picocli model rather than the rendered help, so the page
  * does not depend on the terminal or the environment.
  */
 final class CliReference {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the generated parts of the manual with the code. With {@code -Ddocs.update=true}, rewrites them first. */
 @SingleJdk
 class ReferencePagesTest {
-    private static final Path DOCS = Path.of("..", "docs");
+    private static final Path DOCS = Path.of("..", "docs", "reference");
     private static final String BEGIN =
             "<!-- BEGIN settings: generated from Key by ReferencePagesTest. Do not edit: see CONTRIBUTING.md. -->";
     private static final String END = "<!-- END settings -->";

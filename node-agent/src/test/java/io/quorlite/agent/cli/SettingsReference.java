@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The generator of the table of settings in {@code docs/configuration.md}. {@link Key} does not say when a change takes
+ * The generator of the table of settings in {@code docs/reference/configuration.md}. {@link Key} does not say when a change takes
  * effect, so the generator reads that from private members of {@code Node} and {@link ConfigSetCommand}.
  */
 final class SettingsReference {

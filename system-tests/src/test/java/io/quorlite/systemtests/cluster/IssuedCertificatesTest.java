@@ -193,7 +193,7 @@ class IssuedCertificatesTest {
     void onlyAdminCertificateReachesOtherAdminRoutes() throws Exception {
         SocketFactory metrics = context(issue("metrics"), "metrics").getSocketFactory();
         Map<?, ?> api = map(new Load(LoadSettings.builder().build())
-                .loadFromString(Files.readString(Path.of("../docs/admin-api.yaml"))));
+                .loadFromString(Files.readString(Path.of("../docs/reference/admin-api.yaml"))));
         List<String> denied = new ArrayList<>();
         for (Map.Entry<?, ?> path : map(api.get("paths")).entrySet()) {
             for (Map.Entry<?, ?> operation : map(path.getValue()).entrySet()) {

@@ -24,14 +24,14 @@ class DocsTest {
 
     /** The pages that continue with the README's cluster. Each depends on the state that the previous page leaves. */
     private static final List<String> LATER_PAGES = List.of(
-            "recovery.md",
-            "troubleshooting.md",
-            "configuration.md",
-            "backup.md",
-            "sql.md",
-            "sql-over-keys.md",
-            "partial-restore.md",
-            "continuous-backup.md");
+            "operations/recovery.md",
+            "operations/troubleshooting.md",
+            "reference/configuration.md",
+            "operations/backup.md",
+            "guides/sql.md",
+            "guides/sql-over-keys.md",
+            "operations/partial-restore.md",
+            "operations/continuous-backup.md");
 
     @TempDir
     Path folder;
@@ -45,7 +45,7 @@ class DocsTest {
                 new PrivateShell(folder, List.of(Launcher.path().getParent(), ETCD))) {
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
             assertThat(reader.follow(ROOT.resolve("README.md"))).isGreaterThan(10);
-            reader.follow(ROOT.resolve("docs/security.md"));
+            reader.follow(ROOT.resolve("docs/operations/security.md"));
 
             for (String name : List.of("n2", "n3")) {
                 shell.run("node-agent stop --data-dir " + name);
@@ -65,7 +65,7 @@ class DocsTest {
         try (PrivateShell shell =
                 new PrivateShell(folder, List.of(Launcher.path().getParent(), ETCD))) {
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
-            assertThat(reader.follow(ROOT.resolve("docs/tutorial.md"))).isGreaterThan(10);
+            assertThat(reader.follow(ROOT.resolve("docs/getting-started/tutorial.md"))).isGreaterThan(10);
             assertThat(reader.differences()).isEmpty();
         }
     }
@@ -89,7 +89,7 @@ class DocsTest {
                         .isZero();
             }
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
-            assertThat(reader.follow(ROOT.resolve("docs/all-hosts-gone.md"))).isEqualTo(5);
+            assertThat(reader.follow(ROOT.resolve("docs/operations/all-hosts-gone.md"))).isEqualTo(5);
             assertThat(reader.differences()).isEmpty();
             assertThat(String.join(
                             "\n",

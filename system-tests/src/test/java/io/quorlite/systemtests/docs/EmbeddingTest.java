@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RealTime
 class EmbeddingTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Path PAGE = ROOT.resolve("docs/embedding.md");
+    private static final Path PAGE = ROOT.resolve("docs/guides/embedding.md");
     private static final Path PROGRAM = Path.of("src/test/resources/io/quorlite/systemtests/docs/greeter");
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin");
     /** The user's local Maven repository. Surefire sets the property if it is not the default. */

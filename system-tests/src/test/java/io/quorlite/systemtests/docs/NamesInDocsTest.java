@@ -40,7 +40,7 @@ class NamesInDocsTest {
         List<Path> pages = new ArrayList<>(files("DESIGN.md"));
         assertThat(pages).isNotEmpty();
         pages.add(ROOT.resolve("ARCHITECTURE.md"));
-        pages.add(ROOT.resolve("docs/tests.md"));
+        pages.add(ROOT.resolve("docs/development/tests.md"));
 
         List<String> missing = new ArrayList<>();
         for (Path page : pages) {

@@ -37,7 +37,7 @@ class OneVersionTest {
                 Path.of("src/test/resources/io/quorlite/systemtests/docs/greeter/pom.xml")
                         .toAbsolutePath()));
         MODULE.matcher(project).results().forEach(module -> files.add(ROOT.resolve(module.group(1) + "/pom.xml")));
-        try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> pages = Files.walk(ROOT.resolve("docs"))) {
             pages.filter(page -> page.toString().endsWith(".md")).forEach(files::add);
         }
 

@@ -42,11 +42,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Compares {@code docs/admin-api.yaml} with a node's routing table and with the records that the API serializes. */
+/** Compares {@code docs/reference/admin-api.yaml} with a node's routing table and with the records that the API serializes. */
 @SingleJdk
 @Timeout(120)
 class OpenApiTest {
-    private static final Path FILE = Path.of("../docs/admin-api.yaml");
+    private static final Path FILE = Path.of("../docs/reference/admin-api.yaml");
     private static final String SCHEMAS = "#/components/schemas/";
 
     /** The request bodies by schema name. */
