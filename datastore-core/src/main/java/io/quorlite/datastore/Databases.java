@@ -4,7 +4,7 @@ import io.quorlite.internal.node.SqlParts;
 import io.quorlite.internal.sql.replication.SqlExports;
 import io.quorlite.internal.sql.routing.DatabaseCatalog;
 import io.quorlite.internal.sql.routing.DatabaseSessions;
-import io.quorlite.internal.sql.routing.ExportCheck;
+import io.quorlite.internal.sql.routing.ReplicaExportGuard;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.SessionSource;
 import java.io.IOException;
@@ -23,7 +23,7 @@ public final class Databases {
 
     private final DatabaseCatalog catalog;
     private final DatabaseSessions sessions;
-    private final ExportCheck exportCheck;
+    private final ReplicaExportGuard exportCheck;
     private final SqlExports exports;
 
     Databases(SqlParts sql) {

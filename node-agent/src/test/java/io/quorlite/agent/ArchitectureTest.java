@@ -22,43 +22,43 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "io.quorlite.agent", importOptions = ImportOption.DoNotIncludeTests.class)
 @SingleJdk
 class ArchitectureTest {
-    /** The packages that each package may import, besides {@code error} and {@code records}. A name includes its subpackages. */
+    /** The packages that each package may import, besides {@code support.error} and {@code support.records}. A name includes its subpackages. */
     private static final String IMPORTS = """
-            error:
-            config:
-            http:
-            monitoring:
-            pki:
-            records:
-            recover:
-            shell:
-            warmup:
-            logging:    config
-            service:    config
-            sysinfo:    config
-            tracing:    config
-            token:      pki
-            kubernetes: http
-            databases:  config shell
-            inspection: config pki
-            migration:  config pki
-            backup:     config http
-            activity:   backup config http kubernetes
-            join:       config http pki token
-            admin:      activity backup config http join pki token tracing
-            page:       admin http
-            kvsql:      admin http kubernetes shell
-            restore:    admin backup config databases http kubernetes kvsql node pki service shell
-            node:       activity admin backup config http join logging pki token tracing
-            etcd:       admin config http logging node pki
-            demo:       admin config node
-            upgrade:    admin backup config http migration node service sysinfo
+            admin:              cluster.join cluster.pki cluster.token data.backup host.config observe.activity observe.tracing support.http
+            cluster.join:       cluster.pki cluster.token host.config support.http
+            cluster.pki:
+            cluster.recover:
+            cluster.token:      cluster.pki
+            cluster.upgrade:    admin data.backup data.migration host.config host.service host.sysinfo node support.http
+            data.backup:        host.config support.http
+            data.migration:     cluster.pki host.config
+            data.restore:       admin cluster.pki data.backup host.config host.service node sql.databases sql.kvsql sql.shell support.http support.kubernetes
+            etcd:               admin cluster.pki host.config node observe.logging support.http
+            host.config:
+            host.service:       host.config
+            host.sysinfo:       host.config
+            node:               admin cluster.join cluster.pki cluster.token data.backup host.config observe.activity observe.logging observe.tracing support.http
+            observe.activity:   data.backup host.config support.http support.kubernetes
+            observe.inspection: cluster.pki host.config
+            observe.logging:    host.config
+            observe.monitoring:
+            observe.page:       admin support.http
+            observe.tracing:    host.config
+            sql.databases:      host.config sql.shell
+            sql.kvsql:          admin sql.shell support.http support.kubernetes
+            sql.shell:
+            support.demo:       admin host.config node
+            support.error:
+            support.http:
+            support.kubernetes: support.http
+            support.records:
+            support.warmup:
             """;
 
     @ArchTest
     static void packagesImportOnlyWhatTheTableAllows(JavaClasses classes) {
         IMPORTS.lines().forEach(line -> {
-            String[] names = packages(line + " error records");
+            String[] names = packages(line + " support.error support.records");
             noClasses()
                     .that()
                     .resideInAPackage(names[0])
@@ -71,7 +71,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheAdminServerAndEtcdClientsUseGrpc = noClasses()
             .that()
-            .resideOutsideOfPackages(packages("admin etcd migration warmup demo upgrade"))
+            .resideOutsideOfPackages(packages("admin etcd data.migration support.warmup support.demo cluster.upgrade"))
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.grpc..");

@@ -18,9 +18,9 @@ import io.quorlite.internal.sql.replication.SqlLogDispatcher;
 import io.quorlite.internal.sql.replication.SqlRebuild;
 import io.quorlite.internal.sql.routing.DatabaseCatalog;
 import io.quorlite.internal.sql.routing.DatabaseSessions;
-import io.quorlite.internal.sql.routing.ExportCheck;
 import io.quorlite.internal.sql.routing.LeaderSessions;
 import io.quorlite.internal.sql.routing.LeaderSqlTransport;
+import io.quorlite.internal.sql.routing.ReplicaExportGuard;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.storage.directory.DataDirectory;
@@ -43,7 +43,7 @@ public record SqlParts(
         SqlLogDispatcher replicas,
         DatabaseCatalog catalog,
         DatabaseSessions sessions,
-        ExportCheck exportCheck,
+        ReplicaExportGuard exportCheck,
         LeaderSessions leaderSessions,
         SqlExports exports,
         StoreSnapshots snapshots,
@@ -93,7 +93,7 @@ public record SqlParts(
                 new SqlLogDispatcher(state, all),
                 catalog,
                 sessions,
-                new ExportCheck(catalog, sessions, log.replication()::canFetchDatabase),
+                new ReplicaExportGuard(catalog, sessions, log.replication()::canFetchDatabase),
                 new LeaderSessions(log.replication(), (id, create) -> sessions.leaderSource(id)),
                 exports,
                 new StoreSnapshots(state, all, log.replication()::canFetchDatabase),

@@ -2,9 +2,9 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GlobalOptions;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.config.Version;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.host.config.Version;
+import io.quorlite.agent.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
@@ -78,7 +78,7 @@ final class DocsCommand extends AgentCommand {
         out.println();
         out.println("| Key | Option of `run` | Environment variable | Default | Description |");
         out.println("| --- | --- | --- | --- | --- |");
-        Arrays.stream(Key.values())
+        Arrays.stream(SettingKey.values())
                 .map(key -> List.of(
                         code(key.path()),
                         code(key.option()),

@@ -4,7 +4,7 @@ import io.quorlite.agent.cli.common.ErrorReporter;
 import io.quorlite.agent.cli.common.GlobalOptions;
 import io.quorlite.agent.cli.lifecycle.NodeRun;
 import io.quorlite.agent.cli.lifecycle.SettingsSource;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.host.config.SettingKey;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -75,8 +75,8 @@ public final class RunLineParser {
         if (values == null) {
             return null;
         }
-        Map<Key, String> given = new EnumMap<>(Key.class);
-        for (Key key : Key.values()) {
+        Map<SettingKey, String> given = new EnumMap<>(SettingKey.class);
+        for (SettingKey key : SettingKey.values()) {
             String value = values.get(key.option());
             if (value != null) {
                 given.put(key, value);
@@ -101,7 +101,7 @@ public final class RunLineParser {
 
     private static @Nullable Map<String, String> values(String... arguments) {
         Set<String> known = new HashSet<>(Set.of(CONFIG, INITIAL_CLUSTER, INITIAL_CLUSTER_TOKEN));
-        Arrays.stream(Key.values()).map(Key::option).forEach(known::add);
+        Arrays.stream(SettingKey.values()).map(SettingKey::option).forEach(known::add);
         Map<String, String> values = new HashMap<>();
         for (int i = 1; i < arguments.length; i++) {
             String option = arguments[i];

@@ -5,13 +5,13 @@ import io.quorlite.agent.cli.common.Colours;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.lifecycle.NodeRun;
 import io.quorlite.agent.cli.lifecycle.NodeSetup;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.warmup.EtcdCalls;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Json;
+import io.quorlite.agent.support.warmup.EtcdCalls;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -77,7 +77,7 @@ final class TrainingRun {
     /**
      * Runs a standalone node and a cluster in this JVM, so that the JVM records their classes.
      *
-     * @param rounds the rounds of {@link io.quorlite.agent.warmup.OrdinaryCalls} that the cluster serves, so that the
+     * @param rounds the rounds of {@link io.quorlite.agent.support.warmup.OrdinaryCalls} that the cluster serves, so that the
      *     JVM can also record method profiles; 0 for no workload
      * @return false if any step failed; later steps run regardless
      */
@@ -296,18 +296,18 @@ final class TrainingRun {
      * options, so that the user's environment variables cannot override them.
      */
     private final class Host {
-        private final Map<Key, String> settings = new EnumMap<>(Key.class);
+        private final Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
         private final int clientPort = freePort();
         private final Path data;
 
         Host(String name) throws IOException {
             data = directory.resolve(name);
-            settings.put(Key.NAME, name);
-            settings.put(Key.DATA_DIR, data.toString());
-            settings.put(Key.ADVERTISE_HOST, HOST);
-            settings.put(Key.LISTEN_CLIENT, HOST + ":" + clientPort);
-            settings.put(Key.LISTEN_PEER, HOST + ":" + freePort());
-            settings.put(Key.LISTEN_ADMIN, HOST + ":" + freePort());
+            settings.put(SettingKey.NAME, name);
+            settings.put(SettingKey.DATA_DIR, data.toString());
+            settings.put(SettingKey.ADVERTISE_HOST, HOST);
+            settings.put(SettingKey.LISTEN_CLIENT, HOST + ":" + clientPort);
+            settings.put(SettingKey.LISTEN_PEER, HOST + ":" + freePort());
+            settings.put(SettingKey.LISTEN_ADMIN, HOST + ":" + freePort());
         }
 
         Path data() {
@@ -318,7 +318,7 @@ final class TrainingRun {
             return clientPort;
         }
 
-        Map<Key, String> settings() {
+        Map<SettingKey, String> settings() {
             return settings;
         }
 

@@ -4,8 +4,8 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.VersionProvider;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.config.Version;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.host.config.Version;
+import io.quorlite.agent.support.error.ExitCode;
 import java.util.Map;
 import picocli.CommandLine.Command;
 

@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.warmup.EtcdCalls;
-import io.quorlite.agent.warmup.OrdinaryCalls;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.warmup.EtcdCalls;
+import io.quorlite.agent.support.warmup.OrdinaryCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

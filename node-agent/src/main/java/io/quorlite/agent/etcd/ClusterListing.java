@@ -1,9 +1,9 @@
 package io.quorlite.agent.etcd;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.etcd.peer.PeerClient;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Member;

@@ -5,9 +5,9 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_TOKEN;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 
-import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.etcd.flags.EtcdUrl;
 import io.quorlite.agent.etcd.flags.FlagValues;
+import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.net.InetAddress;

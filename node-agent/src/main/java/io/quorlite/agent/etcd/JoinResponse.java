@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd;
 
 import io.quorlite.agent.etcd.peer.PeerRoutes.Reply;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.DatastoreConfig;
 import org.jspecify.annotations.Nullable;
 

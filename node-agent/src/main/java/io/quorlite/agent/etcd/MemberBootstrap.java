@@ -7,14 +7,14 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_STATE;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_TOKEN;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ErrorTranslator;
-import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.etcd.ClusterListing.Listed;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.flags.UnsupportedFlag;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.StoppedDirectory;

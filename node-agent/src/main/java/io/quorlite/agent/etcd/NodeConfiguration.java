@@ -16,15 +16,15 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.SNAPSHOT_COUNT;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.WARNING_UNARY_REQUEST_DURATION;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL;
 
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.DurationText;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.config.Setting;
-import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.etcd.flags.EtcdFlag;
 import io.quorlite.agent.etcd.flags.FlagValues;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.DurationText;
+import io.quorlite.agent.host.config.Setting;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.internal.memory.HeapLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,25 +52,29 @@ final class NodeConfiguration {
 
     private final FlagValues flags;
     private final List<String> warnings = new ArrayList<>();
-    private final Map<Key, Setting> defaults = new EnumMap<>(Key.class);
-    private final Map<Key, Setting> given = new EnumMap<>(Key.class);
+    private final Map<SettingKey, Setting> defaults = new EnumMap<>(SettingKey.class);
+    private final Map<SettingKey, Setting> given = new EnumMap<>(SettingKey.class);
 
     NodeConfiguration(FlagValues flags) {
         this.flags = flags;
-        given.put(Key.NAME, new Setting(flags.text(NAME), NAME.toString()));
+        given.put(SettingKey.NAME, new Setting(flags.text(NAME), NAME.toString()));
         defaults.put(
-                Key.BACKUP_SCHEDULE, new Setting("cluster", "default")); // etcd's volumes are sized without backups
+                SettingKey.BACKUP_SCHEDULE,
+                new Setting("cluster", "default")); // etcd's volumes are sized without backups
         // The node replaces a hung leader after four to eight of its timeouts, and etcd after one to two of its own.
         // Half of etcd's default is the node's default.
         put(
-                Key.ELECTION_TIMEOUT,
+                SettingKey.ELECTION_TIMEOUT,
                 ELECTION_TIMEOUT,
                 Math.max(100, flags.number(ELECTION_TIMEOUT, 1, 50_000)) / 2 + "ms");
-        put(Key.SNAPSHOT_ENTRIES, SNAPSHOT_COUNT, Math.max(SNAPSHOT_ENTRIES_MIN, entries(SNAPSHOT_COUNT, 10_000)));
-        put(Key.LOG_TAIL_ENTRIES, SNAPSHOT_CATCHUP_ENTRIES, entries(SNAPSHOT_CATCHUP_ENTRIES, 5_000));
+        put(
+                SettingKey.SNAPSHOT_ENTRIES,
+                SNAPSHOT_COUNT,
+                Math.max(SNAPSHOT_ENTRIES_MIN, entries(SNAPSHOT_COUNT, 10_000)));
+        put(SettingKey.LOG_TAIL_ENTRIES, SNAPSHOT_CATCHUP_ENTRIES, entries(SNAPSHOT_CATCHUP_ENTRIES, 5_000));
         long quota = flags.number(QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
         put(
-                Key.QUOTA,
+                SettingKey.QUOTA,
                 QUOTA_BACKEND_BYTES,
                 quota == 0
                         ? QUOTA_BYTES_DEFAULT
@@ -78,18 +82,21 @@ final class NodeConfiguration {
                                 ? QUOTA_BYTES_UNLIMITED
                                 : Math.max(QUOTA_BYTES_MIN, Math.min(quota, QUOTA_BYTES_UNLIMITED)));
         put(
-                Key.MAX_REQUEST_BYTES,
+                SettingKey.MAX_REQUEST_BYTES,
                 MAX_REQUEST_BYTES,
                 limited(
                         MAX_REQUEST_BYTES,
                         NodeSettings.REQUEST_LIMIT_MIN,
                         HeapLimits.ofThisProcess().requestBytes()));
-        put(Key.MAX_TXN_OPS, MAX_TXN_OPS, limited(MAX_TXN_OPS, 1, NodeSettings.OPERATIONS_LIMIT_MAX));
-        put(Key.COMPACTION_MODE, AUTO_COMPACTION_MODE, flags.choice(AUTO_COMPACTION_MODE, "periodic", "revision"));
-        put(Key.COMPACTION_RETENTION, AUTO_COMPACTION_RETENTION, retention());
+        put(SettingKey.MAX_TXN_OPS, MAX_TXN_OPS, limited(MAX_TXN_OPS, 1, NodeSettings.OPERATIONS_LIMIT_MAX));
+        put(
+                SettingKey.COMPACTION_MODE,
+                AUTO_COMPACTION_MODE,
+                flags.choice(AUTO_COMPACTION_MODE, "periodic", "revision"));
+        put(SettingKey.COMPACTION_RETENTION, AUTO_COMPACTION_RETENTION, retention());
         Duration progress = flags.duration(WATCH_PROGRESS_NOTIFY_INTERVAL);
         put(
-                Key.WATCH_PROGRESS_INTERVAL,
+                SettingKey.WATCH_PROGRESS_INTERVAL,
                 WATCH_PROGRESS_NOTIFY_INTERVAL,
                 progress.isZero()
                         ? "10m"
@@ -97,19 +104,19 @@ final class NodeConfiguration {
                                 + "ms"); // as etcd treats these values
         Duration slow = flags.duration(WARNING_UNARY_REQUEST_DURATION); // as in etcd, 0 selects the default
         put(
-                Key.SLOW_REQUEST_THRESHOLD,
+                SettingKey.SLOW_REQUEST_THRESHOLD,
                 WARNING_UNARY_REQUEST_DURATION,
-                slow.isZero() ? Key.SLOW_REQUEST_THRESHOLD.defaultValue() : Math.max(1, slow.toMillis()) + "ms");
-        put(Key.CORS, CORS, flags.text(CORS));
-        put(Key.AUTH_TOKEN, AUTH_TOKEN, flags.text(AUTH_TOKEN));
+                slow.isZero() ? SettingKey.SLOW_REQUEST_THRESHOLD.defaultValue() : Math.max(1, slow.toMillis()) + "ms");
+        put(SettingKey.CORS, CORS, flags.text(CORS));
+        put(SettingKey.AUTH_TOKEN, AUTH_TOKEN, flags.text(AUTH_TOKEN));
         String level = flags.text(LOG_LEVEL).toLowerCase(Locale.ROOT);
         if (!List.of("debug", "info", "warn", "error", "dpanic", "panic", "fatal")
                 .contains(level)) {
             throw flags.invalid(LOG_LEVEL, "use one of debug, info, warn, error, panic, fatal");
         }
-        put(Key.LOG_LEVEL, LOG_LEVEL, level.endsWith("panic") || level.equals("fatal") ? "error" : level);
+        put(SettingKey.LOG_LEVEL, LOG_LEVEL, level.endsWith("panic") || level.equals("fatal") ? "error" : level);
         put(
-                Key.LOG_FORMAT,
+                SettingKey.LOG_FORMAT,
                 LOG_FORMAT,
                 flags.choice(LOG_FORMAT, "json", "console").replace("console", "text"));
     }
@@ -166,7 +173,7 @@ final class NodeConfiguration {
         return entries == 0 ? byDefault : Math.min(entries, ENTRIES_MAX);
     }
 
-    private void put(Key key, EtcdFlag flag, Object value) {
+    private void put(SettingKey key, EtcdFlag flag, Object value) {
         if (flags.isSet(flag)) {
             given.put(key, new Setting(value.toString(), flag.toString()));
         } else {

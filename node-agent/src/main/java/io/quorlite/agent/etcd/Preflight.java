@@ -1,12 +1,12 @@
 package io.quorlite.agent.etcd;
 
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.etcd.flags.EtcdFlag;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.takeover.RunningEtcd;
 import io.quorlite.agent.etcd.tls.FileTls;
+import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.support.error.AgentException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.security.cert.CertificateException;

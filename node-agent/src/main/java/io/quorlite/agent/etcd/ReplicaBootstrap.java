@@ -1,10 +1,10 @@
 package io.quorlite.agent.etcd;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.agent.etcd.peer.PeerServer;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;

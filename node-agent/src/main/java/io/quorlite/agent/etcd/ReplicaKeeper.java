@@ -1,12 +1,12 @@
 package io.quorlite.agent.etcd;
 
 import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ErrorTranslator;
-import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.etcd.ClusterListing.Listed;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
-import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.MemberOrders;

@@ -6,12 +6,12 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.PEER_TRUSTED_CA_FILE;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.QUORLITE_REPLICAS;
 
-import io.quorlite.agent.config.TextFile;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.etcd.flags.EtcdUrl;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.peer.PeerClient;
+import io.quorlite.agent.host.config.TextFile;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Path;

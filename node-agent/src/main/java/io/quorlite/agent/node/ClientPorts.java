@@ -2,8 +2,8 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.status.LocalNode;
 import io.quorlite.agent.admin.status.NodeMetrics;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.pki.EtcdCaller;
+import io.quorlite.agent.cluster.pki.EtcdCaller;
+import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;

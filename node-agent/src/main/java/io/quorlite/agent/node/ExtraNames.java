@@ -1,10 +1,10 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.pki.IpLiteral;
-import io.quorlite.agent.pki.LeafCertificates;
+import io.quorlite.agent.cluster.pki.IpLiteral;
+import io.quorlite.agent.cluster.pki.LeafCertificates;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.support.error.AgentException;
 import java.util.List;
 import java.util.Set;
 
@@ -28,22 +28,22 @@ final class ExtraNames {
      * @throws AgentException if a name is not valid in a certificate, or there are too many
      */
     static List<String> of(Configuration config) {
-        List<String> names = config.texts(Key.TLS_SAN).stream()
+        List<String> names = config.texts(SettingKey.TLS_SAN).stream()
                 .map(text -> canonical(config, text))
                 .distinct()
                 .toList();
         if (names.size() > NAMES_MAX) {
-            throw config.invalid(Key.TLS_SAN, "has " + names.size() + " names; the limit is " + NAMES_MAX);
+            throw config.invalid(SettingKey.TLS_SAN, "has " + names.size() + " names; the limit is " + NAMES_MAX);
         }
         return names;
     }
 
     private static String canonical(Configuration config, String text) {
         if (text.contains("*")) {
-            throw config.invalid(Key.TLS_SAN, "'" + text + "' is a wildcard; list each name instead");
+            throw config.invalid(SettingKey.TLS_SAN, "'" + text + "' is a wildcard; list each name instead");
         }
         if (text.length() > LENGTH_MAX) {
-            throw config.invalid(Key.TLS_SAN, "'" + text + "' is longer than " + LENGTH_MAX + " characters");
+            throw config.invalid(SettingKey.TLS_SAN, "'" + text + "' is longer than " + LENGTH_MAX + " characters");
         }
         String name;
         try {
@@ -56,14 +56,14 @@ final class ExtraNames {
         }
         if (UNSPECIFIED.contains(name)) {
             throw config.invalid(
-                    Key.TLS_SAN, "'" + text + "' is a listen address; give an address that clients connect to");
+                    SettingKey.TLS_SAN, "'" + text + "' is a listen address; give an address that clients connect to");
         }
         return name;
     }
 
     private static AgentException malformed(Configuration config, String text) {
         return config.invalid(
-                Key.TLS_SAN,
+                SettingKey.TLS_SAN,
                 "'" + text + "' is neither a DNS name nor an IP address; give one such as etcd.example.org or"
                         + " 192.0.2.10, without a scheme or port");
     }

@@ -1,9 +1,9 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DurationText;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DurationText;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.support.error.AgentException;
 import java.time.Duration;
 import java.util.List;
 
@@ -15,7 +15,7 @@ record HistoryRetention(Duration time, long revisions) {
     static final HistoryRetention ALL = new HistoryRetention(Duration.ZERO, 0);
 
     /** The configuration keys that the retention is read from. */
-    static final List<Key> KEYS = List.of(Key.COMPACTION_MODE, Key.COMPACTION_RETENTION);
+    static final List<SettingKey> KEYS = List.of(SettingKey.COMPACTION_MODE, SettingKey.COMPACTION_RETENTION);
 
     private static final Duration TIME_MAX = Duration.ofDays(366);
 
@@ -25,17 +25,18 @@ record HistoryRetention(Duration time, long revisions) {
      * @throws AgentException if a setting is invalid
      */
     static HistoryRetention of(Configuration config) {
-        return config.choice(Key.COMPACTION_MODE, "periodic", "revision").equals("periodic")
+        return config.choice(SettingKey.COMPACTION_MODE, "periodic", "revision").equals("periodic")
                 ? new HistoryRetention(time(config), 0)
-                : new HistoryRetention(Duration.ZERO, config.number(Key.COMPACTION_RETENTION, 0));
+                : new HistoryRetention(Duration.ZERO, config.number(SettingKey.COMPACTION_RETENTION, 0));
     }
 
     private static Duration time(Configuration config) {
-        String text = config.text(Key.COMPACTION_RETENTION);
+        String text = config.text(SettingKey.COMPACTION_RETENTION);
         // a bare number means hours, as in etcd
-        Duration time = DurationText.parse(config.where(Key.COMPACTION_RETENTION), text, "h");
+        Duration time = DurationText.parse(config.where(SettingKey.COMPACTION_RETENTION), text, "h");
         if (!time.isZero() && (time.toSeconds() < 1 || time.compareTo(TIME_MAX) > 0)) {
-            throw config.invalid(Key.COMPACTION_RETENTION, "must be 1s to 366d, or 0 for no compaction, not " + text);
+            throw config.invalid(
+                    SettingKey.COMPACTION_RETENTION, "must be 1s to 366d, or 0 for no compaction, not " + text);
         }
         return time;
     }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.DatastoreConfig.Invitation;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;

@@ -1,8 +1,5 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.activity.ActivityLog;
-import io.quorlite.agent.activity.Event;
-import io.quorlite.agent.activity.UsageSettings;
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.admin.api.NodeStatus;
@@ -20,21 +17,24 @@ import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.admin.server.StatusPage;
 import io.quorlite.agent.admin.status.LocalNode;
 import io.quorlite.agent.admin.status.StatusSource;
-import io.quorlite.agent.backup.BackupScheduler;
-import io.quorlite.agent.backup.BackupSettings;
-import io.quorlite.agent.backup.continuous.ContinuousBackup;
-import io.quorlite.agent.backup.continuous.ContinuousSettings;
-import io.quorlite.agent.backup.targets.S3Settings;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.config.Version;
-import io.quorlite.agent.join.Admissions;
-import io.quorlite.agent.join.JoinReconciler;
-import io.quorlite.agent.logging.AgentLogging;
-import io.quorlite.agent.pki.CaRecords;
-import io.quorlite.agent.tracing.TraceSettings;
-import io.quorlite.agent.tracing.Traces;
+import io.quorlite.agent.cluster.join.Admissions;
+import io.quorlite.agent.cluster.join.JoinReconciler;
+import io.quorlite.agent.cluster.pki.CaRecords;
+import io.quorlite.agent.data.backup.BackupScheduler;
+import io.quorlite.agent.data.backup.BackupSettings;
+import io.quorlite.agent.data.backup.continuous.ContinuousBackup;
+import io.quorlite.agent.data.backup.continuous.ContinuousSettings;
+import io.quorlite.agent.data.backup.targets.S3Settings;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.host.config.Version;
+import io.quorlite.agent.observe.activity.ActivityLog;
+import io.quorlite.agent.observe.activity.Event;
+import io.quorlite.agent.observe.activity.UsageSettings;
+import io.quorlite.agent.observe.logging.AgentLogging;
+import io.quorlite.agent.observe.tracing.TraceSettings;
+import io.quorlite.agent.observe.tracing.Traces;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
@@ -227,7 +227,7 @@ final class Node implements AutoCloseable {
     }
 
     /** Returns the settings that can change without a restart, each with the action that applies it. */
-    private static Map<Key, Consumer<Configuration>> reloadableSettings(
+    private static Map<SettingKey, Consumer<Configuration>> reloadableSettings(
             Datastore store,
             EtcdServer server,
             @Nullable Security security,
@@ -236,20 +236,20 @@ final class Node implements AutoCloseable {
             AutoCompaction compaction,
             Registration registration,
             Path dataDirectory) {
-        Map<Key, Consumer<Configuration>> changeable = new EnumMap<>(Key.class);
-        changeable.put(Key.LOG_LEVEL, AgentLogging::setLevel);
-        changeable.put(Key.LOG_FORMAT, AgentLogging::setFormat);
-        changeable.put(Key.ROLE, settings -> registration.settings(settings));
-        changeable.put(Key.FAILURE_DOMAIN, settings -> registration.settings(settings));
-        changeable.put(Key.QUOTA, settings -> store.quotaBytes(settings.size(Key.QUOTA)));
-        changeable.put(Key.SQL_QUOTA, settings -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings)));
+        Map<SettingKey, Consumer<Configuration>> changeable = new EnumMap<>(SettingKey.class);
+        changeable.put(SettingKey.LOG_LEVEL, AgentLogging::setLevel);
+        changeable.put(SettingKey.LOG_FORMAT, AgentLogging::setFormat);
+        changeable.put(SettingKey.ROLE, settings -> registration.settings(settings));
+        changeable.put(SettingKey.FAILURE_DOMAIN, settings -> registration.settings(settings));
+        changeable.put(SettingKey.QUOTA, settings -> store.quotaBytes(settings.size(SettingKey.QUOTA)));
+        changeable.put(SettingKey.SQL_QUOTA, settings -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings)));
         if (security != null) {
-            changeable.put(Key.TLS_SAN, settings -> security.extraNames(ExtraNames.of(settings)));
+            changeable.put(SettingKey.TLS_SAN, settings -> security.extraNames(ExtraNames.of(settings)));
         }
-        for (Key key : UsageSettings.KEYS) {
+        for (SettingKey key : UsageSettings.KEYS) {
             changeable.put(key, settings -> UsageSettings.of(settings).applyTo(server.usage()));
         }
-        for (Key key : HistoryRetention.KEYS) {
+        for (SettingKey key : HistoryRetention.KEYS) {
             changeable.put(key, settings -> compaction.retention(HistoryRetention.of(settings)));
         }
         Consumer<Configuration> backups = settings -> {

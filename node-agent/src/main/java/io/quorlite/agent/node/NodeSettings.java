@@ -1,17 +1,17 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.activity.UsageSettings;
-import io.quorlite.agent.backup.BackupSettings;
-import io.quorlite.agent.backup.continuous.ContinuousSettings;
-import io.quorlite.agent.config.Addresses;
-import io.quorlite.agent.config.Addresses.NamedPeer;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.tracing.TraceSettings;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.data.backup.BackupSettings;
+import io.quorlite.agent.data.backup.continuous.ContinuousSettings;
+import io.quorlite.agent.host.config.Addresses;
+import io.quorlite.agent.host.config.Addresses.NamedPeer;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.observe.activity.UsageSettings;
+import io.quorlite.agent.observe.tracing.TraceSettings;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.TokenSettings;
@@ -106,7 +106,7 @@ public record NodeSettings(
     public static NodeSettings of(
             Configuration config, Path dataDirectory, String initialCluster, String clusterToken) {
         if (!new DataFolder(dataDirectory).hasData()) { // an existing node keeps its name, even an invalid one
-            LeafIdentity.requireName(config.where(Key.NAME), config.text(Key.NAME, () -> "default"));
+            LeafIdentity.requireName(config.where(SettingKey.NAME), config.text(SettingKey.NAME, () -> "default"));
         }
         return read(config, dataDirectory, initialCluster, clusterToken, REQUEST_LIMIT_MAX);
     }
@@ -131,7 +131,7 @@ public record NodeSettings(
         var unusedScheduled = BackupSettings.of(config, dataDirectory);
         var unusedContinuous = ContinuousSettings.of(config, dataDirectory);
         boolean secured = config.isSecured();
-        String name = config.text(Key.NAME, () -> "default");
+        String name = config.text(SettingKey.NAME, () -> "default");
         List<NamedPeer> peers = initialCluster.isBlank() ? List.of() : Addresses.parseCluster(initialCluster);
         if (secured && !peers.isEmpty()) {
             throw new AgentException(
@@ -139,14 +139,14 @@ public record NodeSettings(
                     "--initial-cluster cannot be used with a node that was set up by init or join; add nodes"
                             + " to its cluster with join");
         }
-        String host = config.text(Key.ADVERTISE_HOST, () -> "127.0.0.1");
+        String host = config.text(SettingKey.ADVERTISE_HOST, () -> "127.0.0.1");
         return new NodeSettings(
                 name,
                 dataDirectory,
                 secured,
                 clientAddresses(config, host),
                 peerAddress(config, name, peers, initialCluster, host),
-                address(config, Key.LISTEN_ADMIN, host, ADMIN_PORT),
+                address(config, SettingKey.LISTEN_ADMIN, host, ADMIN_PORT),
                 metricsAddress(config),
                 sqlAddress(config),
                 ExtraNames.of(config),
@@ -161,20 +161,20 @@ public record NodeSettings(
                 sqlStatementTimeout(config),
                 requestBytesMax(config, requestLimitMax),
                 operationsMax(config),
-                config.number(Key.SNAPSHOT_ENTRIES, 10),
-                config.number(Key.LOG_TAIL_ENTRIES, 0),
+                config.number(SettingKey.SNAPSHOT_ENTRIES, 10),
+                config.number(SettingKey.LOG_TAIL_ENTRIES, 0),
                 targets(config),
-                config.text(Key.FAILURE_DOMAIN),
+                config.text(SettingKey.FAILURE_DOMAIN),
                 config.isArbiter(),
                 tokens(config),
-                config.duration(Key.CERTIFICATE_LIFETIME));
+                config.duration(SettingKey.CERTIFICATE_LIFETIME));
     }
 
     private static List<PeerAddress> clientAddresses(Configuration config, String host) {
-        List<String> texts = config.texts(Key.LISTEN_CLIENT);
+        List<String> texts = config.texts(SettingKey.LISTEN_CLIENT);
         List<PeerAddress> addresses = new ArrayList<>();
         for (String text : texts.isEmpty() ? List.of(new PeerAddress(host, CLIENT_PORT).toString()) : texts) {
-            addresses.add(checked(config, Key.LISTEN_CLIENT, text));
+            addresses.add(checked(config, SettingKey.LISTEN_CLIENT, text));
         }
         return addresses;
     }
@@ -182,7 +182,7 @@ public record NodeSettings(
     private static PeerAddress peerAddress(
             Configuration config, String name, List<NamedPeer> peers, String initialCluster, String host) {
         if (peers.isEmpty()) {
-            return address(config, Key.LISTEN_PEER, host, PEER_PORT);
+            return address(config, SettingKey.LISTEN_PEER, host, PEER_PORT);
         }
         NamedPeer self = peers.stream()
                 .filter(peer -> peer.name().equals(name))
@@ -191,11 +191,12 @@ public record NodeSettings(
                         ExitCode.USAGE,
                         "--name " + name + " is not in --initial-cluster " + initialCluster
                                 + ": the list must include this node's own name"));
-        String own = config.text(Key.LISTEN_PEER);
-        return checked(config, Key.LISTEN_PEER, own.isEmpty() ? self.address().toString() : own);
+        String own = config.text(SettingKey.LISTEN_PEER);
+        return checked(
+                config, SettingKey.LISTEN_PEER, own.isEmpty() ? self.address().toString() : own);
     }
 
-    private static PeerAddress address(Configuration config, Key key, String host, int port) {
+    private static PeerAddress address(Configuration config, SettingKey key, String host, int port) {
         return checked(config, key, config.text(key, () -> new PeerAddress(host, port).toString()));
     }
 
@@ -203,7 +204,7 @@ public record NodeSettings(
      * Parses a listen address. Without TLS, rejects any address that is not loopback, because traffic could be
      * intercepted.
      */
-    private static PeerAddress checked(Configuration config, Key key, String text) {
+    private static PeerAddress checked(Configuration config, SettingKey key, String text) {
         String option = config.get(key).origin().equals("default") ? key.option() : config.where(key);
         if (config.isSecured()) {
             return Addresses.parse(option, text.startsWith("https://") ? text.substring(8) : text);
@@ -214,114 +215,118 @@ public record NodeSettings(
     }
 
     private static @Nullable PeerAddress sqlAddress(Configuration config) {
-        String text = config.text(Key.LISTEN_SQL).strip();
+        String text = config.text(SettingKey.LISTEN_SQL).strip();
         if (!text.isEmpty() && !config.isSecured()) {
             throw new AgentException(
                     ExitCode.USAGE,
-                    config.where(Key.LISTEN_SQL)
+                    config.where(SettingKey.LISTEN_SQL)
                             + " needs a certificate; set the node up with init or join, or send SQL requests to the client port");
         }
-        return text.isEmpty() ? null : checked(config, Key.LISTEN_SQL, text);
+        return text.isEmpty() ? null : checked(config, SettingKey.LISTEN_SQL, text);
     }
 
     /** Any address is allowed without TLS, because the port gives no access to data. */
     private static @Nullable PeerAddress metricsAddress(Configuration config) {
-        String text = config.text(Key.LISTEN_METRICS).strip();
+        String text = config.text(SettingKey.LISTEN_METRICS).strip();
         if (text.startsWith("https://")) {
             throw config.invalid(
-                    Key.LISTEN_METRICS,
+                    SettingKey.LISTEN_METRICS,
                     "this port serves only plain HTTP, so give HOST:PORT; the admin port serves the same metrics with TLS");
         }
-        return text.isEmpty() ? null : Addresses.parse(config.where(Key.LISTEN_METRICS), text);
+        return text.isEmpty() ? null : Addresses.parse(config.where(SettingKey.LISTEN_METRICS), text);
     }
 
     private static Set<String> pageOrigins(Configuration config) {
-        List<String> origins = config.texts(Key.CORS);
+        List<String> origins = config.texts(SettingKey.CORS);
         for (String origin : origins) {
             if (!ORIGIN.matcher(origin).matches()) {
                 throw config.invalid(
-                        Key.CORS, "must be an origin such as https://ui.example.org, or *, not '" + origin + "'");
+                        SettingKey.CORS,
+                        "must be an origin such as https://ui.example.org, or *, not '" + origin + "'");
             }
         }
         return Set.copyOf(origins);
     }
 
     private static Duration electionTimeout(Configuration config) {
-        Duration timeout = config.duration(Key.ELECTION_TIMEOUT);
+        Duration timeout = config.duration(SettingKey.ELECTION_TIMEOUT);
         if (timeout.toMillis() < 50 || timeout.toMillis() > 50_000) {
-            throw config.invalid(Key.ELECTION_TIMEOUT, "must be 50 to 50000 milliseconds, not " + timeout.toMillis());
+            throw config.invalid(
+                    SettingKey.ELECTION_TIMEOUT, "must be 50 to 50000 milliseconds, not " + timeout.toMillis());
         }
         return timeout;
     }
 
     private static Duration watchProgressInterval(Configuration config) {
-        Duration interval = config.duration(Key.WATCH_PROGRESS_INTERVAL);
+        Duration interval = config.duration(SettingKey.WATCH_PROGRESS_INTERVAL);
         if (interval.compareTo(Duration.ofMillis(100)) < 0 || interval.compareTo(Duration.ofDays(1)) > 0) {
             throw config.invalid(
-                    Key.WATCH_PROGRESS_INTERVAL,
-                    "must be 100ms to 1d, not " + config.text(Key.WATCH_PROGRESS_INTERVAL));
+                    SettingKey.WATCH_PROGRESS_INTERVAL,
+                    "must be 100ms to 1d, not " + config.text(SettingKey.WATCH_PROGRESS_INTERVAL));
         }
         return interval;
     }
 
     /** Returns the SQL quota in bytes, or 0 for no quota. */
     static long sqlQuota(Configuration config) {
-        return config.text(Key.SQL_QUOTA).strip().equals("0") ? 0 : config.size(Key.SQL_QUOTA);
+        return config.text(SettingKey.SQL_QUOTA).strip().equals("0") ? 0 : config.size(SettingKey.SQL_QUOTA);
     }
 
     private static Duration sqlStatementTimeout(Configuration config) {
-        Duration timeout = config.duration(Key.SQL_STATEMENT_TIMEOUT);
+        Duration timeout = config.duration(SettingKey.SQL_STATEMENT_TIMEOUT);
         if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(Duration.ofDays(365)) > 0) {
             throw config.invalid(
-                    Key.SQL_STATEMENT_TIMEOUT, "must be 1s to 365d, not " + config.text(Key.SQL_STATEMENT_TIMEOUT));
+                    SettingKey.SQL_STATEMENT_TIMEOUT,
+                    "must be 1s to 365d, not " + config.text(SettingKey.SQL_STATEMENT_TIMEOUT));
         }
         return timeout;
     }
 
     private static long quota(Configuration config) {
-        long bytes = config.size(Key.QUOTA);
+        long bytes = config.size(SettingKey.QUOTA);
         if (bytes <= 0) {
-            throw config.invalid(Key.QUOTA, "must be greater than 0, not " + config.text(Key.QUOTA));
+            throw config.invalid(SettingKey.QUOTA, "must be greater than 0, not " + config.text(SettingKey.QUOTA));
         }
         return bytes;
     }
 
     private static int requestBytesMax(Configuration config, long limitMax) {
-        long bytes = config.size(Key.MAX_REQUEST_BYTES);
+        long bytes = config.size(SettingKey.MAX_REQUEST_BYTES);
         if (bytes < REQUEST_LIMIT_MIN || bytes > limitMax) {
             throw config.invalid(
-                    Key.MAX_REQUEST_BYTES,
-                    "must be 64KiB to " + (limitMax >> 20) + "MiB, not " + config.text(Key.MAX_REQUEST_BYTES));
+                    SettingKey.MAX_REQUEST_BYTES,
+                    "must be 64KiB to " + (limitMax >> 20) + "MiB, not " + config.text(SettingKey.MAX_REQUEST_BYTES));
         }
         return (int) bytes;
     }
 
     private static int operationsMax(Configuration config) {
-        long operations = config.number(Key.MAX_TXN_OPS, 1);
+        long operations = config.number(SettingKey.MAX_TXN_OPS, 1);
         if (operations > OPERATIONS_LIMIT_MAX) {
-            throw config.invalid(Key.MAX_TXN_OPS, "must be at most " + OPERATIONS_LIMIT_MAX + ", not " + operations);
+            throw config.invalid(
+                    SettingKey.MAX_TXN_OPS, "must be at most " + OPERATIONS_LIMIT_MAX + ", not " + operations);
         }
         return (int) operations;
     }
 
     private static TokenSettings tokens(Configuration config) {
         try {
-            return TokenSettings.parse(config.text(Key.AUTH_TOKEN));
+            return TokenSettings.parse(config.text(SettingKey.AUTH_TOKEN));
         } catch (IllegalArgumentException e) {
-            throw config.invalid(Key.AUTH_TOKEN, String.valueOf(e.getMessage()));
+            throw config.invalid(SettingKey.AUTH_TOKEN, String.valueOf(e.getMessage()));
         }
     }
 
     private static RoleTargets targets(Configuration config) {
-        int voters = Math.toIntExact(Math.min(config.number(Key.VOTERS, 1), 100));
-        int standbys = Math.toIntExact(Math.min(config.number(Key.STANDBYS, 0), 100));
+        int voters = Math.toIntExact(Math.min(config.number(SettingKey.VOTERS, 1), 100));
+        int standbys = Math.toIntExact(Math.min(config.number(SettingKey.STANDBYS, 0), 100));
         try {
             return new RoleTargets(voters, standbys);
         } catch (IllegalArgumentException e) {
             throw config.invalid(
                     String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).startsWith("voters")
-                            ? Key.VOTERS
-                            : Key.STANDBYS,
+                            ? SettingKey.VOTERS
+                            : SettingKey.STANDBYS,
                     String.valueOf(e.getMessage()));
         }
     }

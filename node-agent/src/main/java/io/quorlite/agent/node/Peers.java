@@ -1,9 +1,9 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.api.NodeRecord;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.http.Json;
-import io.quorlite.agent.pki.Revocations;
+import io.quorlite.agent.cluster.pki.Revocations;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.Member;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.pki.ClusterCa;
+import io.quorlite.agent.cluster.pki.ClusterCa;
+import io.quorlite.agent.host.config.DataFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

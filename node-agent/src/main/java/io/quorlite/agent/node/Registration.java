@@ -1,10 +1,10 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.api.NodeRecord;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.join.AttributeRecords;
+import io.quorlite.agent.cluster.join.AttributeRecords;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.support.DaemonThreads;
@@ -93,7 +93,7 @@ final class Registration implements AutoCloseable {
                 return false;
             }
             Configuration current = configuration;
-            String domain = current.text(Key.FAILURE_DOMAIN);
+            String domain = current.text(SettingKey.FAILURE_DOMAIN);
             if (!domain.isEmpty()) {
                 new AttributeRecords(records).change(id, known -> known.in(domain));
             }

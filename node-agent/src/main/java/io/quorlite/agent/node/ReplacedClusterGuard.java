@@ -1,12 +1,12 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.error.Suggestion;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.SplitBrainCheck.Successor;
-import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
 
 /** Explains why a starting node does not serve clients yet. Stateless. */

@@ -1,6 +1,6 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.FileTrees;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorlite.agent.cli.lifecycle.NodeSetup;
 import io.quorlite.agent.cli.lifecycle.OldData;
 import io.quorlite.agent.cli.lifecycle.TokenText;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.cluster.pki.SpkiPin;
+import io.quorlite.agent.cluster.token.JoinToken;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.JoinTicket;
-import io.quorlite.agent.pki.SpkiPin;
-import io.quorlite.agent.token.JoinToken;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.PeerAddress;
@@ -105,7 +105,7 @@ class CommandsTest {
     void warnsOfNonLocalAdvertiseAddressButAcceptsIt(String address, String doubt) throws Exception {
         Path none = folder.resolve("none");
 
-        NodeSetup setup = NodeSetup.of(new DataFolder(none), Map.of(Key.ADVERTISE_HOST, address));
+        NodeSetup setup = NodeSetup.of(new DataFolder(none), Map.of(SettingKey.ADVERTISE_HOST, address));
 
         assertThat(setup.node().listenPeer()).isEqualTo(new PeerAddress("0.0.0.0", 2380));
         // --ca-cert without --ca-key fails, so no node starts even if the ports are free.
@@ -453,7 +453,7 @@ class CommandsTest {
         assertThat(out.toString()).contains("log.level = debug: from the next start");
         Configuration next = Configuration.load(Map.of(), Map.of(), folder.resolve("config.yaml"));
         assertThat(next.logLevel()).isEqualTo("debug");
-        assertThat(next.size(Key.QUOTA)).isEqualTo(3L << 30);
+        assertThat(next.size(SettingKey.QUOTA)).isEqualTo(3L << 30);
         assertThat(folder.resolve("config.yaml")).hasContent("log: {level: warn} # by hand\n");
     }
 

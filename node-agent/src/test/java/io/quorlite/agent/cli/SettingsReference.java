@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.lifecycle.ConfigSetCommand;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.host.config.SettingKey;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -13,16 +13,16 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The generator of the table of settings in {@code docs/reference/configuration.md}. {@link Key} does not say when a change takes
+ * The generator of the table of settings in {@code docs/reference/configuration.md}. {@link SettingKey} does not say when a change takes
  * effect, so the generator reads that from private members of {@code Node} and {@link ConfigSetCommand}.
  */
 final class SettingsReference {
     private SettingsReference() {}
 
-    /** Returns the table, with one row for each {@link Key}. */
+    /** Returns the table, with one row for each {@link SettingKey}. */
     static String table() throws ReflectiveOperationException {
         List<List<String>> rows = new ArrayList<>();
-        for (Key key : Key.values()) {
+        for (SettingKey key : SettingKey.values()) {
             rows.add(List.of(
                     Markdown.code(key.path()),
                     Markdown.code(key.option()),
@@ -33,21 +33,21 @@ final class SettingsReference {
         return Markdown.table(List.of("Key", "Option", "Default", "Change", "Description"), rows);
     }
 
-    private static String change(Key key) throws ReflectiveOperationException {
+    private static String change(SettingKey key) throws ReflectiveOperationException {
         if (isListedByConfigSet("FIXED", key) || isListedByConfigSet("CLUSTER_WIDE", key)) {
             return "fixed";
         }
         return isReloadable(key) ? "live" : "restart";
     }
 
-    private static boolean isListedByConfigSet(String constant, Key key) throws ReflectiveOperationException {
+    private static boolean isListedByConfigSet(String constant, SettingKey key) throws ReflectiveOperationException {
         Field field = ConfigSetCommand.class.getDeclaredField(constant);
         field.setAccessible(true);
         Set<?> keys = (Set<?>) Objects.requireNonNull(field.get(null));
         return keys.contains(key);
     }
 
-    private static boolean isReloadable(Key key) throws ReflectiveOperationException {
+    private static boolean isReloadable(SettingKey key) throws ReflectiveOperationException {
         Class<?> node = Class.forName("io.quorlite.agent.node.Node");
         Method method = Arrays.stream(node.getDeclaredMethods())
                 .filter(candidate -> candidate.getName().equals("reloadableSettings"))

@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd;
 
-import io.quorlite.agent.pki.IpLiteral;
-import io.quorlite.agent.pki.Pem;
+import io.quorlite.agent.cluster.pki.IpLiteral;
+import io.quorlite.agent.cluster.pki.Pem;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.quorlite.agent.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.internal.memory.HeapLimits;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class NodeConfigurationTest {
         assertThat(settings.electionTimeout()).isEqualTo(Duration.ofMillis(500));
         assertThat(settings.pageOrigins()).containsExactly("*");
         assertThat(configuration.isLogStructured()).isTrue();
-        assertThat(configuration.text(Key.BACKUP_SCHEDULE)).isEqualTo("cluster");
+        assertThat(configuration.text(SettingKey.BACKUP_SCHEDULE)).isEqualTo("cluster");
     }
 
     @Test
@@ -59,9 +59,9 @@ class NodeConfigurationTest {
 
     @Test
     void warningDurationSetsTheSlowRequestThreshold() {
-        assertThat(load("--warning-unary-request-duration=1.5s", Map.of()).duration(Key.SLOW_REQUEST_THRESHOLD))
+        assertThat(load("--warning-unary-request-duration=1.5s", Map.of()).duration(SettingKey.SLOW_REQUEST_THRESHOLD))
                 .isEqualTo(Duration.ofMillis(1_500));
-        assertThat(load("--warning-unary-request-duration=0", Map.of()).duration(Key.SLOW_REQUEST_THRESHOLD))
+        assertThat(load("--warning-unary-request-duration=0", Map.of()).duration(SettingKey.SLOW_REQUEST_THRESHOLD))
                 .isEqualTo(Duration.ofMillis(500));
     }
 
@@ -89,7 +89,7 @@ class NodeConfigurationTest {
     @ParameterizedTest
     @CsvSource({"8, 28800s", "1h30m, 5400s", "2d, 172800s", "100ms, 1s", "10000h, 0", "0, 0s"})
     void translatesThePeriodicRetention(String flag, String setting) {
-        assertThat(load("--auto-compaction-retention=" + flag, Map.of()).text(Key.COMPACTION_RETENTION))
+        assertThat(load("--auto-compaction-retention=" + flag, Map.of()).text(SettingKey.COMPACTION_RETENTION))
                 .isEqualTo(setting);
     }
 }

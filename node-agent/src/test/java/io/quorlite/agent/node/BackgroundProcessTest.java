@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.quorlite.agent.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.support.error.AgentException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,8 @@ class ExtraNamesTest {
     Path folder;
 
     private List<String> names(String text) {
-        return ExtraNames.of(Configuration.load(Map.of(Key.TLS_SAN, text), Map.of(), folder.resolve("config.yaml")));
+        return ExtraNames.of(
+                Configuration.load(Map.of(SettingKey.TLS_SAN, text), Map.of(), folder.resolve("config.yaml")));
     }
 
     @Test

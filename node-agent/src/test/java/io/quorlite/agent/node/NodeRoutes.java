@@ -1,8 +1,8 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.server.Routes;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,11 +16,11 @@ public final class NodeRoutes {
     /** Starts a node with TLS, which has all routes, stops it and returns its table. The handlers are then unusable. */
     public static Routes of(Path dataDirectory) throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.draw(3);
-        Map<Key, String> options = Map.of(
-                Key.TLS_MODE, "auto",
-                Key.LISTEN_CLIENT, "127.0.0.1:" + ports.get(0),
-                Key.LISTEN_PEER, "127.0.0.1:" + ports.get(1),
-                Key.LISTEN_ADMIN, "127.0.0.1:" + ports.get(2));
+        Map<SettingKey, String> options = Map.of(
+                SettingKey.TLS_MODE, "auto",
+                SettingKey.LISTEN_CLIENT, "127.0.0.1:" + ports.get(0),
+                SettingKey.LISTEN_PEER, "127.0.0.1:" + ports.get(1),
+                SettingKey.LISTEN_ADMIN, "127.0.0.1:" + ports.get(2));
         Configuration configuration = Configuration.load(options, Map.of(), dataDirectory.resolve(Configuration.FILE));
         NodeSettings settings = NodeSettings.of(configuration, dataDirectory, "", "test");
         try (Node node = Node.start(settings, configuration, () -> configuration, null)) {

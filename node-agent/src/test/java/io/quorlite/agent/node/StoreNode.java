@@ -1,7 +1,7 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.testing.FreePorts;
 import java.io.IOException;
@@ -18,14 +18,14 @@ public final class StoreNode implements AutoCloseable {
         this.node = node;
     }
 
-    public static StoreNode start(Path dataDirectory, Map<Key, String> overrides)
+    public static StoreNode start(Path dataDirectory, Map<SettingKey, String> overrides)
             throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.draw(3);
-        Map<Key, String> options = new HashMap<>(overrides);
-        options.put(Key.TLS_MODE, "none");
-        options.put(Key.LISTEN_CLIENT, "127.0.0.1:" + ports.get(0));
-        options.put(Key.LISTEN_PEER, "127.0.0.1:" + ports.get(1));
-        options.put(Key.LISTEN_ADMIN, "127.0.0.1:" + ports.get(2));
+        Map<SettingKey, String> options = new HashMap<>(overrides);
+        options.put(SettingKey.TLS_MODE, "none");
+        options.put(SettingKey.LISTEN_CLIENT, "127.0.0.1:" + ports.get(0));
+        options.put(SettingKey.LISTEN_PEER, "127.0.0.1:" + ports.get(1));
+        options.put(SettingKey.LISTEN_ADMIN, "127.0.0.1:" + ports.get(2));
         Configuration configuration = Configuration.load(options, Map.of(), dataDirectory.resolve(Configuration.FILE));
         NodeSettings settings = NodeSettings.of(configuration, dataDirectory, "", "test");
         return new StoreNode(Node.start(settings, configuration, () -> configuration, null));

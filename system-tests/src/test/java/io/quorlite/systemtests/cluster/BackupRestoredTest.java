@@ -2,8 +2,8 @@ package io.quorlite.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.backup.format.PackedBackup;
-import io.quorlite.agent.backup.format.Packing;
+import io.quorlite.agent.data.backup.format.PackedBackup;
+import io.quorlite.agent.data.backup.format.Packing;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.internal.backup.Passphrase;

@@ -3,10 +3,10 @@ package io.quorlite.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.pki.CertificateRole;
-import io.quorlite.agent.pki.Credentials;
-import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.pki.PkiDirectory;
+import io.quorlite.agent.cluster.pki.CertificateRole;
+import io.quorlite.agent.cluster.pki.Credentials;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.cluster.pki.PkiDirectory;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;

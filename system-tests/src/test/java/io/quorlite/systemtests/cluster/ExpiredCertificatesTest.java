@@ -3,9 +3,9 @@ package io.quorlite.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.pki.Credentials;
-import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.pki.Pem;
+import io.quorlite.agent.cluster.pki.Credentials;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.cluster.Commands;
 import io.quorlite.faults.cluster.WallClock;

@@ -2,9 +2,9 @@ package io.quorlite.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.pki.Credentials;
-import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.pki.Pem;
+import io.quorlite.agent.cluster.pki.Credentials;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;

@@ -65,7 +65,8 @@ class DocsTest {
         try (PrivateShell shell =
                 new PrivateShell(folder, List.of(Launcher.path().getParent(), ETCD))) {
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
-            assertThat(reader.follow(ROOT.resolve("docs/getting-started/tutorial.md"))).isGreaterThan(10);
+            assertThat(reader.follow(ROOT.resolve("docs/getting-started/tutorial.md")))
+                    .isGreaterThan(10);
             assertThat(reader.differences()).isEmpty();
         }
     }
@@ -89,7 +90,8 @@ class DocsTest {
                         .isZero();
             }
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
-            assertThat(reader.follow(ROOT.resolve("docs/operations/all-hosts-gone.md"))).isEqualTo(5);
+            assertThat(reader.follow(ROOT.resolve("docs/operations/all-hosts-gone.md")))
+                    .isEqualTo(5);
             assertThat(reader.differences()).isEmpty();
             assertThat(String.join(
                             "\n",

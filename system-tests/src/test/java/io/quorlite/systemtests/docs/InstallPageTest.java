@@ -67,7 +67,8 @@ class InstallPageTest {
                     .isNotZero();
 
             PageReader reader = new PageReader(shell, folder, false);
-            assertThat(reader.follow(ROOT.resolve("docs/getting-started/install.md"))).isGreaterThan(5);
+            assertThat(reader.follow(ROOT.resolve("docs/getting-started/install.md")))
+                    .isGreaterThan(5);
             assertThat(reader.differences()).isEmpty();
             usesItsCaches(shell, "run --help");
             usesItsCaches(shell, "version");

@@ -1,6 +1,6 @@
 package io.quorlite.systemtests.kubernetes;
 
-import io.quorlite.agent.pki.Pem;
+import io.quorlite.agent.cluster.pki.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

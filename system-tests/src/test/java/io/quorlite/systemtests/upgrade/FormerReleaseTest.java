@@ -2,8 +2,8 @@ package io.quorlite.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.pki.Pem;
+import io.quorlite.agent.cluster.pki.Pem;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin.api;
 
-import io.quorlite.agent.backup.BackupStatus;
-import io.quorlite.agent.backup.continuous.ContinuousStatus;
+import io.quorlite.agent.data.backup.BackupStatus;
+import io.quorlite.agent.data.backup.continuous.ContinuousStatus;
 import io.quorlite.members.Release;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.admin.api;
 
-import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.support.http.KeyText;
 
 /**
  * One conditional write of a partial restore.

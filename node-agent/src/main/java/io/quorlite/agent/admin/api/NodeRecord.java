@@ -1,6 +1,6 @@
 package io.quorlite.agent.admin.api;
 
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import java.nio.charset.StandardCharsets;

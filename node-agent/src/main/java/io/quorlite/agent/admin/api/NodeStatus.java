@@ -1,6 +1,6 @@
 package io.quorlite.agent.admin.api;
 
-import io.quorlite.agent.activity.Fsyncs;
+import io.quorlite.agent.observe.activity.Fsyncs;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.replication.Impairment;

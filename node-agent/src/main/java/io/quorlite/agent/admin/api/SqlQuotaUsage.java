@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin.api;
 
 import io.quorlite.agent.admin.api.ClusterStatus.Warning;
-import io.quorlite.agent.config.Sizes;
-import io.quorlite.agent.error.Suggestion;
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.support.error.Suggestion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.quorlite.agent.admin.client;
 
 import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.admin.server.AdminServer;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.AdminResponse;
-import io.quorlite.agent.http.Connections;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.AdminResponse;
+import io.quorlite.agent.support.http.Connections;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin.client;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.replication.PeerAddress;
 import java.nio.file.Path;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin.client;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 
 /**
  * Explains errors from nodes of an older version. During an upgrade, such a node rejects a newer route as an unknown

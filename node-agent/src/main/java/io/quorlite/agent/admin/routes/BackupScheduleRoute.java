@@ -1,12 +1,12 @@
 package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.server.AdminRequest;
-import io.quorlite.agent.backup.BackupSettings;
-import io.quorlite.agent.backup.BackupStatus;
-import io.quorlite.agent.backup.ClusterSchedule;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.data.backup.BackupSettings;
+import io.quorlite.agent.data.backup.BackupStatus;
+import io.quorlite.agent.data.backup.ClusterSchedule;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.records.DatastoreWaits;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemTxn;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.server.AdminCaller.Access;
 import io.quorlite.agent.admin.server.Routes;
-import io.quorlite.agent.backup.continuous.ContinuousBackup;
-import io.quorlite.agent.backup.continuous.SharedSettings;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.data.backup.continuous.ContinuousBackup;
+import io.quorlite.agent.data.backup.continuous.SharedSettings;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +36,10 @@ public final class ContinuousBackupRoutes {
                 .add("POST", DRILL, Access.OPERATE, request -> backup.drill());
     }
 
-    private static Set<Key> keys(ShareRequest request) {
-        Set<Key> keys = new HashSet<>();
+    private static Set<SettingKey> keys(ShareRequest request) {
+        Set<SettingKey> keys = new HashSet<>();
         for (String path : Objects.requireNonNullElse(request.keys(), List.<String>of())) {
-            keys.add(Key.ofPath(String.valueOf(path))
+            keys.add(SettingKey.ofPath(String.valueOf(path))
                     .filter(SharedSettings.KEYS::contains)
                     .orElseThrow(() -> new AgentException(
                             ExitCode.USAGE, "'" + path + "' is not a setting of the continuous backup")));

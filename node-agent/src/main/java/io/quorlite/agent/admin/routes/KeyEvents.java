@@ -2,9 +2,9 @@ package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.server.AdminReply;
 import io.quorlite.agent.admin.server.AdminRequest;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.watch.WatchEvent;

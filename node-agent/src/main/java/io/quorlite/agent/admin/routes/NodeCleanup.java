@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.api.NodeRecord;
-import io.quorlite.agent.pki.Revocations;
+import io.quorlite.agent.cluster.pki.Revocations;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.members.MemberBelongings;
 import io.quorlite.system.SystemTxn.Change;

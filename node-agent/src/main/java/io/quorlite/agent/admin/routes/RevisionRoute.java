@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.server.AdminRequest;
-import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.support.records.DatastoreWaits;
 import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Datastore;
 

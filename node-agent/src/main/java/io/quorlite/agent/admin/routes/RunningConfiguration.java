@@ -1,10 +1,10 @@
 package io.quorlite.agent.admin.routes;
 
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.config.Setting;
-import io.quorlite.agent.config.SettingText;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.Setting;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.host.config.SettingText;
+import io.quorlite.agent.support.error.AgentException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 /** The settings in effect in a running node, which can be reloaded without a restart. Thread-safe. */
 public final class RunningConfiguration {
     private final Supplier<Configuration> reloader;
-    private final Map<Key, Consumer<Configuration>> reloadable;
-    private final EnumMap<Key, Setting> effective = new EnumMap<>(Key.class);
+    private final Map<SettingKey, Consumer<Configuration>> reloadable;
+    private final EnumMap<SettingKey, Setting> effective = new EnumMap<>(SettingKey.class);
 
     /**
      * Creates the running configuration from the configuration that the node started with.
@@ -26,10 +26,12 @@ public final class RunningConfiguration {
      * @param reloadable the settings that can change without a restart, each with the action that applies it
      */
     public RunningConfiguration(
-            Configuration started, Supplier<Configuration> reloader, Map<Key, Consumer<Configuration>> reloadable) {
+            Configuration started,
+            Supplier<Configuration> reloader,
+            Map<SettingKey, Consumer<Configuration>> reloadable) {
         this.reloader = reloader;
         this.reloadable = new EnumMap<>(reloadable);
-        for (Key key : Key.values()) {
+        for (SettingKey key : SettingKey.values()) {
             effective.put(key, started.get(key));
         }
     }
@@ -44,8 +46,8 @@ public final class RunningConfiguration {
     }
 
     /** Returns the settings in effect, without the passwords in URLs. */
-    public synchronized Map<Key, Setting> settings() {
-        Map<Key, Setting> shown = new EnumMap<>(effective);
+    public synchronized Map<SettingKey, Setting> settings() {
+        Map<SettingKey, Setting> shown = new EnumMap<>(effective);
         shown.replaceAll(SettingText::shown);
         return shown;
     }
@@ -59,7 +61,7 @@ public final class RunningConfiguration {
     public synchronized List<Change> reload() {
         Configuration next = reloader.get();
         List<Change> changes = new ArrayList<>();
-        for (Key key : Key.values()) {
+        for (SettingKey key : SettingKey.values()) {
             Setting setting = next.get(key);
             Setting before = Optional.ofNullable(effective.get(key)).orElse(setting);
             if (!setting.text().equals(before.text())) {
@@ -73,7 +75,7 @@ public final class RunningConfiguration {
         return changes;
     }
 
-    private State changed(Key key, Setting setting, Configuration next) {
+    private State changed(SettingKey key, Setting setting, Configuration next) {
         Consumer<Configuration> apply = reloadable.get(key);
         if (apply == null) {
             return State.NEEDS_RESTART;

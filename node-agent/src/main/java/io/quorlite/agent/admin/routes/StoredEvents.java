@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.api.EventsCleanupRequest;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.nio.charset.StandardCharsets;

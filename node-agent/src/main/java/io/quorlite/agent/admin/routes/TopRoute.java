@@ -1,20 +1,20 @@
 package io.quorlite.agent.admin.routes;
 
-import io.quorlite.agent.activity.ClusterUsage;
-import io.quorlite.agent.activity.ClusterUsage.Order;
-import io.quorlite.agent.activity.ClusterUsage.Report;
-import io.quorlite.agent.activity.NodeUsage;
-import io.quorlite.agent.activity.SpaceSurvey;
 import io.quorlite.agent.admin.server.AdminCaller.Access;
 import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.admin.server.StatusPage;
 import io.quorlite.agent.admin.status.LocalNode;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.Json;
-import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.observe.activity.ClusterUsage;
+import io.quorlite.agent.observe.activity.ClusterUsage.Order;
+import io.quorlite.agent.observe.activity.ClusterUsage.Report;
+import io.quorlite.agent.observe.activity.NodeUsage;
+import io.quorlite.agent.observe.activity.SpaceSurvey;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Json;
+import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.etcd.internal.usage.UsageCounters;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
@@ -115,7 +115,7 @@ public final class TopRoute {
     private static Report report(String name, NodeUsage usage) {
         return usage.counting()
                 ? new Report(name, usage, null)
-                : new Report(name, null, "the node's setting " + Key.USAGE_COUNTERS.path() + " is off");
+                : new Report(name, null, "the node's setting " + SettingKey.USAGE_COUNTERS.path() + " is off");
     }
 
     /** Returns the stored versions of a key, or of all keys that start with it if the counters have cut it off. */

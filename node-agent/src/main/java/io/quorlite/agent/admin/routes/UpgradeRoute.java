@@ -1,10 +1,10 @@
 package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.status.LocalNode;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ErrorTranslator;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.join.PendingJoins;
+import io.quorlite.agent.cluster.join.PendingJoins;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.support.Futures;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin.routes;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.replication.Member;
 import io.quorlite.roles.QuorumGuard;

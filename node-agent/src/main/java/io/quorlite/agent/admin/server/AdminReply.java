@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin.server;
 
-import io.quorlite.agent.http.ErrorReply;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.support.http.ErrorReply;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.mvcc.Bytes;
 import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin.server;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Json;
 import java.util.List;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.quorlite.agent.admin.server;
 
-import io.quorlite.agent.activity.ActivityLog;
 import io.quorlite.agent.admin.server.AdminCaller.Access;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.observe.activity.ActivityLog;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

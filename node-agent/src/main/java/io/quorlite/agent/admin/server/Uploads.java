@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin.server;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import java.io.IOException;

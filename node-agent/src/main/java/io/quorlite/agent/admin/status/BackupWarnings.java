@@ -2,9 +2,9 @@ package io.quorlite.agent.admin.status;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.ClusterStatus.Warning;
-import io.quorlite.agent.backup.BackupStatus;
-import io.quorlite.agent.backup.continuous.ContinuousStatus;
-import io.quorlite.agent.config.DurationText;
+import io.quorlite.agent.data.backup.BackupStatus;
+import io.quorlite.agent.data.backup.continuous.ContinuousStatus;
+import io.quorlite.agent.host.config.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.quorlite.agent.admin.status;
 import io.quorlite.agent.admin.api.ClusterStatus.Warning;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.status.ClusterSummary.MemberResponse;
-import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.datastore.DatabaseStatus;
 import java.util.ArrayList;
 import java.util.Collection;

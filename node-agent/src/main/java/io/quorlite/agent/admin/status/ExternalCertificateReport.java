@@ -1,9 +1,9 @@
 package io.quorlite.agent.admin.status;
 
 import io.quorlite.agent.admin.api.ClusterStatus.Warning;
-import io.quorlite.agent.pki.ExternalCertificates;
-import io.quorlite.agent.pki.ExternalCertificates.Standing;
-import io.quorlite.agent.pki.ExternalCertificates.State;
+import io.quorlite.agent.cluster.pki.ExternalCertificates;
+import io.quorlite.agent.cluster.pki.ExternalCertificates.Standing;
+import io.quorlite.agent.cluster.pki.ExternalCertificates.State;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.server.internal.metrics.MetricsText;
 import java.time.Instant;

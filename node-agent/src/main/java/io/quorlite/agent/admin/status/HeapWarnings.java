@@ -2,7 +2,7 @@ package io.quorlite.agent.admin.status;
 
 import io.quorlite.agent.admin.api.ClusterStatus.Warning;
 import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.memory.HeapLimits;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.quorlite.agent.admin.api.ClusterStatus.Warning;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.status.ClusterSummary.MemberResponse;
-import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.datastore.IndexMemory;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,11 +1,11 @@
 package io.quorlite.agent.admin.status;
 
 import io.quorlite.agent.admin.api.NodeRecord;
-import io.quorlite.agent.backup.BackupStatus;
-import io.quorlite.agent.backup.continuous.ContinuousStatus;
-import io.quorlite.agent.config.MemoryProfile;
-import io.quorlite.agent.pki.CaRecords;
-import io.quorlite.agent.tracing.Traces;
+import io.quorlite.agent.cluster.pki.CaRecords;
+import io.quorlite.agent.data.backup.BackupStatus;
+import io.quorlite.agent.data.backup.continuous.ContinuousStatus;
+import io.quorlite.agent.host.config.MemoryProfile;
+import io.quorlite.agent.observe.tracing.Traces;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreCounts;

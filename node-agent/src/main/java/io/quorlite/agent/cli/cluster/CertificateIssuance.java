@@ -7,16 +7,16 @@ import io.quorlite.agent.admin.routes.CertificateOperations.CertificatesStatus;
 import io.quorlite.agent.admin.routes.IssueRoute;
 import io.quorlite.agent.admin.routes.IssueRoute.IssueReply;
 import io.quorlite.agent.admin.routes.IssueRoute.IssueRequest;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.Json;
-import io.quorlite.agent.pki.CertificateRequests;
-import io.quorlite.agent.pki.ExternalDirectory;
-import io.quorlite.agent.pki.InheritedClients;
-import io.quorlite.agent.pki.LeafCertificates;
-import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.pki.Pem;
-import io.quorlite.agent.pki.SpkiPin;
+import io.quorlite.agent.cluster.pki.CertificateRequests;
+import io.quorlite.agent.cluster.pki.ExternalDirectory;
+import io.quorlite.agent.cluster.pki.InheritedClients;
+import io.quorlite.agent.cluster.pki.LeafCertificates;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.cluster.pki.Pem;
+import io.quorlite.agent.cluster.pki.SpkiPin;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -31,13 +31,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gets a certificate from a node for a key that is generated here and never sent, and stores both in a directory. */
-final class CertificateIssuance {
+public final class CertificateIssuance {
     private final AdminClient node;
     private final ExternalDirectory directory;
     private final Duration timeout;
 
     /** @throws AgentException if the directory has other files than this certificate's */
-    CertificateIssuance(AdminClient node, ExternalDirectory directory, Duration timeout) throws IOException {
+    public CertificateIssuance(AdminClient node, ExternalDirectory directory, Duration timeout) throws IOException {
         directory.requireDedicated();
         this.node = node;
         this.directory = directory;
@@ -50,7 +50,7 @@ final class CertificateIssuance {
      * @param changed false if the certificate was not due and was kept
      * @param notAfter the expiry time in RFC 3339
      */
-    record Outcome(
+    public record Outcome(
             String name,
             String role,
             String serial,
@@ -66,7 +66,7 @@ final class CertificateIssuance {
      *
      * @param lifetime null for the default
      */
-    Outcome issue(String name, @Nullable Duration lifetime) throws IOException, CertificateException {
+    public Outcome issue(String name, @Nullable Duration lifetime) throws IOException, CertificateException {
         return request(name, lifetime, null);
     }
 
@@ -76,7 +76,7 @@ final class CertificateIssuance {
      * @param lifetime null for the previous lifetime
      * @param onlyIfDue whether to keep a certificate that neither expires soon nor is affected by a CA rotation
      */
-    Outcome renew(@Nullable Duration lifetime, boolean onlyIfDue) throws IOException, CertificateException {
+    public Outcome renew(@Nullable Duration lifetime, boolean onlyIfDue) throws IOException, CertificateException {
         X509Certificate old = directory.certificate().orElse(null);
         LeafIdentity holder = old == null ? null : LeafIdentity.of(old).orElse(null);
         if (old == null || holder == null || holder.role() != directory.role()) {

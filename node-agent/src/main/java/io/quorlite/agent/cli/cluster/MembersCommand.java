@@ -7,7 +7,7 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.support.error.ExitCode;
 import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -6,14 +6,14 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.FindingLines;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.config.Version;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.sysinfo.Finding;
-import io.quorlite.agent.sysinfo.Finding.Verdict;
-import io.quorlite.agent.upgrade.UpgradeCheck;
+import io.quorlite.agent.cluster.upgrade.UpgradeCheck;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.host.config.Version;
+import io.quorlite.agent.host.sysinfo.Finding;
+import io.quorlite.agent.host.sysinfo.Finding.Verdict;
+import io.quorlite.agent.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -68,7 +68,7 @@ final class UpgradeCheckCommand extends AgentCommand {
         // Loading the configuration also throws if it has settings that this binary's version does not support.
         Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder.config());
         Map<String, String> now = new TreeMap<>();
-        for (Key key : Key.values()) {
+        for (SettingKey key : SettingKey.values()) {
             if (configuration.get(key).origin().equals("default")) {
                 now.put(key.path(), configuration.text(key));
             }

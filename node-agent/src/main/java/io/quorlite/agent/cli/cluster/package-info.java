@@ -1,4 +1,4 @@
-/** The commands that show and change a running cluster: members, tokens, certificates, upgrades and recovery. */
+/** The commands that change a running cluster: members, tokens, certificates and upgrades. */
 @NullMarked
 package io.quorlite.agent.cli.cluster;
 

@@ -2,7 +2,7 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.client.Endpoint;
-import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.host.config.DataFolder;
 
 /** Creates admin API clients for the node that a CLI command selects with {@code --endpoint} or {@code --data-dir}. */
 public final class AdminClients {

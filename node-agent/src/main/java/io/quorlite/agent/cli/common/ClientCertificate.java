@@ -1,10 +1,10 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.TextFile;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.pki.Pem;
+import io.quorlite.agent.cluster.pki.Pem;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.TextFile;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

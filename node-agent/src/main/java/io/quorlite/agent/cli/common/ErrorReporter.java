@@ -1,10 +1,10 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.ErrorJson;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ErrorTranslator;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.logging.AgentLogging;
+import io.quorlite.agent.observe.logging.AgentLogging;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.agent.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 

@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.config.Version;
+import io.quorlite.agent.host.config.Version;
 import io.quorlite.etcd.EtcdServerConfig;
 import picocli.CommandLine.IVersionProvider;
 

@@ -7,10 +7,10 @@ import io.quorlite.agent.admin.routes.DatabaseRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ClientCertificate;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.shell.Database;
-import io.quorlite.agent.shell.SqlErrors;
+import io.quorlite.agent.sql.shell.Database;
+import io.quorlite.agent.sql.shell.SqlErrors;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
@@ -32,7 +32,7 @@ import java.util.Objects;
  * A JDBC connection of the {@code sql} command to one of the cluster's SQL databases. It uses the Unix socket or the
  * client port of the selected node.
  */
-record ClusterDatabase(java.sql.Connection connection) implements Database {
+public record ClusterDatabase(java.sql.Connection connection) implements Database {
     /**
      * The default timeout for connecting to the node and for admin API calls. The JDBC driver's default of 5 seconds is
      * too short: the {@code sql} command runs at a low CPU priority, so on a busy host merely loading the driver's
@@ -75,7 +75,7 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
         }
     }
 
-    static QuorliteDataSource source(AgentCommand command, String name, boolean create) {
+    public static QuorliteDataSource source(AgentCommand command, String name, boolean create) {
         AdminClient node = AdminClients.open(command);
         long connectSeconds = Math.max(
                 1, Math.min(CONNECT_SECONDS_MAX, command.timeout(CALL_TIMEOUT).toSeconds()));
@@ -115,7 +115,7 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
                 "RemoteProvider must accept every remote database URL");
     }
 
-    static List<String> names(AgentCommand command) {
+    public static List<String> names(AgentCommand command) {
         return AdminClients.open(command)
                 .get(DatabaseRoutes.PATH, DatabaseRoutes.Names.class, command.timeout(CALL_TIMEOUT))
                 .databases();

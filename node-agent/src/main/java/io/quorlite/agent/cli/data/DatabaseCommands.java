@@ -9,13 +9,13 @@ import io.quorlite.agent.cli.common.NewFile;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.config.Sizes;
-import io.quorlite.agent.databases.SqliteFile;
-import io.quorlite.agent.databases.Transfer;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.Json;
-import io.quorlite.agent.kvsql.ScratchSpace;
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.sql.databases.SqliteFile;
+import io.quorlite.agent.sql.databases.Transfer;
+import io.quorlite.agent.sql.kvsql.ScratchSpace;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.EOFException;
 import java.io.IOException;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code sql} subcommands that list, drop, import and export SQL databases. */
-final class DatabaseCommands {
+public final class DatabaseCommands {
     private static final Duration CALL = Duration.ofSeconds(60);
     private static final Duration TRANSFER = Duration.ofHours(6);
     private static final int BUFFER_BYTES = 64 << 10;
@@ -40,7 +40,7 @@ final class DatabaseCommands {
     private DatabaseCommands() {}
 
     /** Describes a database by its row counts, given by table name. */
-    static String summary(Map<String, Long> tables) {
+    public static String summary(Map<String, Long> tables) {
         long rows = tables.values().stream().mapToLong(Long::longValue).sum();
         return String.format(
                 Locale.ROOT,
@@ -52,7 +52,7 @@ final class DatabaseCommands {
     }
 
     /** Exports a database of the cluster. The file gets its final name only after it is complete and synced. */
-    static void download(AgentCommand command, String name, boolean stale, Path target, ProgressLines lines)
+    public static void download(AgentCommand command, String name, boolean stale, Path target, ProgressLines lines)
             throws IOException {
         Path unfinished = target.resolveSibling(target.getFileName() + ".part");
         lines.inProgress("copy", "the node is copying the database", 0, 0);
@@ -201,7 +201,7 @@ final class DatabaseCommands {
         }
     }
 
-    record ImportProgress(ProgressLines lines) implements Transfer.Progress {
+    public record ImportProgress(ProgressLines lines) implements Transfer.Progress {
         @Override
         public void uploaded(long bytes, long totalBytes) {
             lines.inProgress(

@@ -1,19 +1,20 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.backup.BackupInputs;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.TemporaryDirectory;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.KeyText;
-import io.quorlite.agent.kvsql.FileKeys;
-import io.quorlite.agent.kvsql.KeySource;
-import io.quorlite.agent.kvsql.NodeKeys;
-import io.quorlite.agent.kvsql.ScratchSpace;
-import io.quorlite.agent.restore.DecryptedFile;
+import io.quorlite.agent.cli.common.BackupSource;
+import io.quorlite.agent.data.backup.BackupInputs;
+import io.quorlite.agent.data.restore.DecryptedFile;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.TemporaryDirectory;
+import io.quorlite.agent.sql.kvsql.FileKeys;
+import io.quorlite.agent.sql.kvsql.KeySource;
+import io.quorlite.agent.sql.kvsql.NodeKeys;
+import io.quorlite.agent.sql.kvsql.ScratchSpace;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
@@ -28,7 +29,7 @@ import java.time.Duration;
  * backup. If a temporary copy of the database is needed, its file is deleted as soon as it is open, so the copy
  * disappears however the command exits.
  */
-final class KeySources {
+public final class KeySources {
     /** The default timeout of one admin API request for a page of keys. */
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -118,7 +119,7 @@ final class KeySources {
     }
 
     /** Opens the keys of a plain backup or an etcd snapshot. */
-    static FileKeys ofFile(Path file, String prefix) throws IOException {
+    public static FileKeys ofFile(Path file, String prefix) throws IOException {
         if (EtcdSnapshot.isEtcdSnapshot(file)) {
             return throughCopy(
                     copyDirectory -> {
@@ -133,7 +134,7 @@ final class KeySources {
     }
 
     /** Copies a stopped node's key-value database and opens the copy, without printing anything. */
-    static FileKeys ofStopped(DataFolder folder) throws IOException {
+    public static FileKeys ofStopped(DataFolder folder) throws IOException {
         return throughCopy(
                 copyDirectory -> {
                     try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {

@@ -1,4 +1,4 @@
-/** The commands that work on a cluster's data: backup, restore, import, export, key queries and the SQL shell. */
+/** The commands that work on a cluster's data: key queries, the SQL shell, quotas and maintenance. */
 @NullMarked
 package io.quorlite.agent.cli.data;
 

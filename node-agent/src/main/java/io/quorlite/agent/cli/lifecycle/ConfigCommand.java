@@ -5,15 +5,15 @@ import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.config.ConfigFiles;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.config.Setting;
-import io.quorlite.agent.config.SettingText;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.host.config.ConfigFiles;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.Setting;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.host.config.SettingText;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -38,7 +38,7 @@ public final class ConfigCommand extends GroupCommand {
                 new DataFolder(options.dataDirectory(command, command.folder().root())));
     }
 
-    private static Setting shown(Configuration configuration, Key key) {
+    private static Setting shown(Configuration configuration, SettingKey key) {
         return SettingText.shown(key, configuration.get(key));
     }
 
@@ -55,7 +55,7 @@ public final class ConfigCommand extends GroupCommand {
             Configuration configuration = load(this, options);
             if (global.output == OutputForm.JSON || (origin && global.output.isMachine())) {
                 Map<String, Object> all = new LinkedHashMap<>();
-                for (Key key : Key.values()) {
+                for (SettingKey key : SettingKey.values()) {
                     all.put(
                             key.path(),
                             origin
@@ -66,9 +66,9 @@ public final class ConfigCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             if (!origin) {
-                Map<Key, String> values = new EnumMap<>(Key.class);
-                for (Key key : Key.values()) {
-                    if (key != Key.DATA_DIR || !configuration.text(key).isEmpty()) {
+                Map<SettingKey, String> values = new EnumMap<>(SettingKey.class);
+                for (SettingKey key : SettingKey.values()) {
+                    if (key != SettingKey.DATA_DIR || !configuration.text(key).isEmpty()) {
                         values.put(key, shown(configuration, key).text());
                     }
                 }
@@ -76,7 +76,7 @@ public final class ConfigCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             TextTable table = new TextTable("KEY", "VALUE", "ORIGIN");
-            for (Key key : Key.values()) {
+            for (SettingKey key : SettingKey.values()) {
                 table.row(
                         key.path(),
                         shown(configuration, key).text(),
@@ -121,7 +121,7 @@ public final class ConfigCommand extends GroupCommand {
         public ExitCode execute() {
             if (global.output == OutputForm.JSON) {
                 Map<String, Object> all = new LinkedHashMap<>();
-                for (Key key : Key.values()) {
+                for (SettingKey key : SettingKey.values()) {
                     all.put(key.path(), key.defaultValue());
                 }
                 Output.machine(out(), global.output, "Configuration", Map.of("settings", all));

@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
@@ -28,11 +28,11 @@ public final class ConfigOptions {
     /** Adds an option for each setting that has one. {@code --data-dir} is a global option instead. */
     @Spec
     void addSettings(CommandSpec mixin) {
-        for (Key key : Key.values()) {
-            if (!key.option().isEmpty() && key != Key.DATA_DIR && mixin.findOption(key.option()) == null) {
+        for (SettingKey key : SettingKey.values()) {
+            if (!key.option().isEmpty() && key != SettingKey.DATA_DIR && mixin.findOption(key.option()) == null) {
                 mixin.addOption(OptionSpec.builder(key.option())
                         .paramLabel(key.valueLabel())
-                        .type(key == Key.TLS_SAN ? String[].class : String.class) // an array may be repeated
+                        .type(key == SettingKey.TLS_SAN ? String[].class : String.class) // an array may be repeated
                         .arity("1")
                         .description(help(key))
                         .build());
@@ -40,7 +40,7 @@ public final class ConfigOptions {
         }
     }
 
-    private static String help(Key key) {
+    private static String help(SettingKey key) {
         String description = key.description();
         return Character.toUpperCase(description.charAt(0)) + description.substring(1)
                 + (key.defaultText().isEmpty() ? "" : " (default: " + key.defaultText() + ")") + ".";
@@ -50,10 +50,10 @@ public final class ConfigOptions {
      * Returns the settings that were given as options on the command line. Values from environment variables are
      * excluded, because {@code Configuration} reads those later.
      */
-    public Map<Key, String> given(AgentCommand command) {
+    public Map<SettingKey, String> given(AgentCommand command) {
         ParseResult parsed = command.spec.commandLine().getParseResult();
-        Map<Key, String> given = new EnumMap<>(Key.class);
-        for (Key key : Key.values()) {
+        Map<SettingKey, String> given = new EnumMap<>(SettingKey.class);
+        for (SettingKey key : SettingKey.values()) {
             if (!key.option().isEmpty() && parsed.hasMatchedOption(key.option())) {
                 given.put(
                         key, String.join(",", parsed.matchedOption(key.option()).originalStringValues()));

@@ -5,21 +5,21 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.agent.admin.routes.RunningConfiguration.Change;
 import io.quorlite.agent.admin.routes.RunningConfiguration.State;
-import io.quorlite.agent.backup.continuous.SharedSettings;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.config.ConfigFiles;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.config.SettingText;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.data.backup.continuous.SharedSettings;
+import io.quorlite.agent.host.config.ConfigFiles;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.host.config.SettingText;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.members.Release;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,13 +50,14 @@ import picocli.CommandLine.Parameters;
         })
 public final class ConfigSetCommand extends AgentCommand {
     /** The settings that cannot be changed after {@code init} or {@code join} has created the node. */
-    private static final Set<Key> FIXED = Set.of(Key.API_VERSION, Key.NAME, Key.DATA_DIR, Key.TLS_MODE);
+    private static final Set<SettingKey> FIXED =
+            Set.of(SettingKey.API_VERSION, SettingKey.NAME, SettingKey.DATA_DIR, SettingKey.TLS_MODE);
 
     /**
      * The settings that {@code config set} rejects because they apply to the whole cluster: {@code init} stores them in
      * the replicated cluster metadata.
      */
-    private static final Set<Key> CLUSTER_WIDE = Set.of(Key.VOTERS, Key.STANDBYS);
+    private static final Set<SettingKey> CLUSTER_WIDE = Set.of(SettingKey.VOTERS, SettingKey.STANDBYS);
 
     private static final Duration CALL = Duration.ofSeconds(30);
 
@@ -78,19 +79,19 @@ public final class ConfigSetCommand extends AgentCommand {
     public ExitCode execute() throws Exception {
         DataFolder folder = folder();
         Path file = options.config == null ? folder.config() : options.config;
-        Map<Key, String> wanted = parsed();
-        String advertised = wanted.get(Key.ADVERTISE_HOST);
+        Map<SettingKey, String> wanted = parsed();
+        String advertised = wanted.get(SettingKey.ADVERTISE_HOST);
         if (advertised != null && !advertised.isEmpty()) {
-            NodeSetup.requireAdvertisable(Key.ADVERTISE_HOST.path(), advertised.replaceAll("[\\[\\]]", ""));
+            NodeSetup.requireAdvertisable(SettingKey.ADVERTISE_HOST.path(), advertised.replaceAll("[\\[\\]]", ""));
         }
         Configuration next = Configuration.load(wanted, Map.of(), file);
         NodeSettings.of(next, folder.root(), "", "");
         boolean runs = new BackgroundProcess(folder).process().isPresent();
-        if (runs && wanted.containsKey(Key.ROLE)) {
+        if (runs && wanted.containsKey(SettingKey.ROLE)) {
             requireArbitersSupported();
         }
         ConfigFiles.set(file, wanted);
-        Map<Key, String> states = runs ? running(folder, wanted) : stopped(wanted);
+        Map<SettingKey, String> states = runs ? running(folder, wanted) : stopped(wanted);
         show(wanted, states, ConfigFiles.dropInOfSet(file));
         return ExitCode.OK;
     }
@@ -106,20 +107,20 @@ public final class ConfigSetCommand extends AgentCommand {
             throw new AgentException(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",
-                    Key.ROLE.path() + " needs cluster version 0.4, but the cluster has " + cluster
+                    SettingKey.ROLE.path() + " needs cluster version 0.4, but the cluster has " + cluster
                             + ". Nothing was changed.",
                     "Upgrade every node, then run: node-agent upgrade finalize");
         }
     }
 
-    private Map<Key, String> parsed() {
-        Map<Key, String> wanted = new EnumMap<>(Key.class);
+    private Map<SettingKey, String> parsed() {
+        Map<SettingKey, String> wanted = new EnumMap<>(SettingKey.class);
         for (String assignment : assignments) {
             int equals = assignment.indexOf('=');
             if (equals <= 0) {
                 throw new AgentException(ExitCode.USAGE, "'" + assignment + "' is not of the form key=value");
             }
-            Key key = ConfigFiles.key(assignment.substring(0, equals).strip());
+            SettingKey key = ConfigFiles.key(assignment.substring(0, equals).strip());
             if (FIXED.contains(key)) {
                 throw new AgentException(
                         ExitCode.USAGE, key.path() + " is fixed by init or join and cannot be changed");
@@ -135,17 +136,17 @@ public final class ConfigSetCommand extends AgentCommand {
         return wanted;
     }
 
-    private static Map<Key, String> stopped(Map<Key, String> wanted) {
-        Map<Key, String> states = new EnumMap<>(Key.class);
+    private static Map<SettingKey, String> stopped(Map<SettingKey, String> wanted) {
+        Map<SettingKey, String> states = new EnumMap<>(SettingKey.class);
         wanted.keySet().forEach(key -> states.put(key, "from the next start"));
         return states;
     }
 
-    private Map<Key, String> running(DataFolder folder, Map<Key, String> wanted) {
+    private Map<SettingKey, String> running(DataFolder folder, Map<SettingKey, String> wanted) {
         AdminClient node = AdminClients.local(this);
         Reply reply = Json.read(node.call("POST", "/v1/config/reload", null, timeout(CALL)), Reply.class);
-        Map<Key, String> states = new EnumMap<>(Key.class);
-        for (Key key : wanted.keySet()) {
+        Map<SettingKey, String> states = new EnumMap<>(SettingKey.class);
+        for (SettingKey key : wanted.keySet()) {
             Change change = reply.changes().stream()
                     .filter(one -> one.key().equals(key.path()))
                     .findFirst()
@@ -165,8 +166,8 @@ public final class ConfigSetCommand extends AgentCommand {
     }
 
     /** Makes the settings of the continuous backup the cluster's, even those whose value this node already had. */
-    private void share(AdminClient node, Map<Key, String> wanted, Map<Key, String> states) {
-        List<Key> keys =
+    private void share(AdminClient node, Map<SettingKey, String> wanted, Map<SettingKey, String> states) {
+        List<SettingKey> keys =
                 wanted.keySet().stream().filter(SharedSettings.KEYS::contains).toList();
         if (keys.isEmpty()) {
             return;
@@ -174,7 +175,7 @@ public final class ConfigSetCommand extends AgentCommand {
         try {
             SharedSettings before = SharedSettings.lastKnown(folder());
             var request = new ContinuousBackupRoutes.ShareRequest(
-                    keys.stream().map(Key::path).toList());
+                    keys.stream().map(SettingKey::path).toList());
             var unused = node.call("POST", ContinuousBackupRoutes.SETTINGS, request, timeout(CALL));
             SharedSettings after = SharedSettings.lastKnown(folder());
             keys.stream()
@@ -188,7 +189,7 @@ public final class ConfigSetCommand extends AgentCommand {
         }
     }
 
-    private void show(Map<Key, String> wanted, Map<Key, String> states, Path dropIn) {
+    private void show(Map<SettingKey, String> wanted, Map<SettingKey, String> states, Path dropIn) {
         List<Setting> settings = new ArrayList<>();
         wanted.forEach((key, value) ->
                 settings.add(new Setting(key.path(), SettingText.shown(key, value), states.getOrDefault(key, ""))));

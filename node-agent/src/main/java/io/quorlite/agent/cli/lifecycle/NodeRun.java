@@ -1,17 +1,17 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.RunLineParser;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.logging.AgentLogging;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.host.sysinfo.Finding;
+import io.quorlite.agent.host.sysinfo.HostChecks;
+import io.quorlite.agent.host.sysinfo.Port;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.RunningNode;
-import io.quorlite.agent.sysinfo.Finding;
-import io.quorlite.agent.sysinfo.HostChecks;
-import io.quorlite.agent.sysinfo.Port;
+import io.quorlite.agent.observe.logging.AgentLogging;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -66,9 +66,9 @@ public record NodeRun(
      */
     private static void requireFree(NodeSettings node) {
         for (Port port : NodeSetup.ports(node)) {
-            boolean used = port.option().equals(Key.LISTEN_CLIENT.option())
+            boolean used = port.option().equals(SettingKey.LISTEN_CLIENT.option())
                     || node.secured()
-                    || (port.option().equals(Key.LISTEN_PEER.option())
+                    || (port.option().equals(SettingKey.LISTEN_PEER.option())
                             && !node.peers().isEmpty());
             if (!used) {
                 continue;

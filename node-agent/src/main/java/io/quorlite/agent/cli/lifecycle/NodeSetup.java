@@ -2,21 +2,21 @@ package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
-import io.quorlite.agent.config.ConfigFiles;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.cluster.pki.IpLiteral;
+import io.quorlite.agent.cluster.pki.LeafCertificates;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.host.config.ConfigFiles;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.host.sysinfo.Finding;
+import io.quorlite.agent.host.sysinfo.Finding.Verdict;
+import io.quorlite.agent.host.sysinfo.HostChecks;
+import io.quorlite.agent.host.sysinfo.Port;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
-import io.quorlite.agent.pki.IpLiteral;
-import io.quorlite.agent.pki.LeafCertificates;
-import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.sysinfo.Finding;
-import io.quorlite.agent.sysinfo.Finding.Verdict;
-import io.quorlite.agent.sysinfo.HostChecks;
-import io.quorlite.agent.sysinfo.Port;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -41,7 +41,7 @@ public final class NodeSetup {
     private static final int NAME_LENGTH = 64;
 
     private final DataFolder folder;
-    private final Map<Key, String> settings = new EnumMap<>(Key.class);
+    private final Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
     private String addressWarning = "";
 
     private NodeSetup(DataFolder folder) {
@@ -54,35 +54,35 @@ public final class NodeSetup {
      *
      * @param given the settings from the command line
      */
-    public static NodeSetup of(DataFolder folder, Map<Key, String> given) throws IOException {
+    public static NodeSetup of(DataFolder folder, Map<SettingKey, String> given) throws IOException {
         NodeSetup setup = new NodeSetup(folder);
         setup.settings.putAll(given);
-        setup.settings.remove(Key.DATA_DIR);
-        setup.settings.put(Key.API_VERSION, Configuration.API_VERSION);
-        setup.settings.put(Key.TLS_MODE, "auto");
+        setup.settings.remove(SettingKey.DATA_DIR);
+        setup.settings.put(SettingKey.API_VERSION, Configuration.API_VERSION);
+        setup.settings.put(SettingKey.TLS_MODE, "auto");
         setup.chooseAddresses();
         setup.chooseName();
         return setup;
     }
 
     private void chooseAddresses() throws IOException {
-        String advertise = settings.get(Key.ADVERTISE_HOST);
+        String advertise = settings.get(SettingKey.ADVERTISE_HOST);
         String host = advertise == null || advertise.isBlank() ? hostAddress() : advertise;
         // with an explicit --listen-peer, assume port forwarding and do not warn about the advertised address
-        boolean forwarded = settings.containsKey(Key.LISTEN_PEER);
+        boolean forwarded = settings.containsKey(SettingKey.LISTEN_PEER);
         if (!host.startsWith("[") && host.chars().filter(c -> c == ':').count() == 1) {
             PeerAddress address = PeerAddress.parse(host); // the port in --advertise host:port is the Raft peer port
             host = address.host();
-            settings.putIfAbsent(Key.LISTEN_PEER, new PeerAddress(listenHost(host), address.port()).toString());
+            settings.putIfAbsent(SettingKey.LISTEN_PEER, new PeerAddress(listenHost(host), address.port()).toString());
         }
         host = host.replace("[", "").replace("]", "");
         requireAdvertisable("--advertise", host);
         addressWarning = forwarded ? "" : addressWarning(host);
-        settings.put(Key.ADVERTISE_HOST, host);
+        settings.put(SettingKey.ADVERTISE_HOST, host);
         String listen = listenHost(host);
-        settings.putIfAbsent(Key.LISTEN_CLIENT, new PeerAddress(listen, NodeSettings.CLIENT_PORT).toString());
-        settings.putIfAbsent(Key.LISTEN_PEER, new PeerAddress(listen, NodeSettings.PEER_PORT).toString());
-        settings.putIfAbsent(Key.LISTEN_ADMIN, new PeerAddress(listen, NodeSettings.ADMIN_PORT).toString());
+        settings.putIfAbsent(SettingKey.LISTEN_CLIENT, new PeerAddress(listen, NodeSettings.CLIENT_PORT).toString());
+        settings.putIfAbsent(SettingKey.LISTEN_PEER, new PeerAddress(listen, NodeSettings.PEER_PORT).toString());
+        settings.putIfAbsent(SettingKey.LISTEN_ADMIN, new PeerAddress(listen, NodeSettings.ADMIN_PORT).toString());
     }
 
     /**
@@ -182,7 +182,7 @@ public final class NodeSetup {
 
     private void chooseName() throws IOException {
         String stored = storedName();
-        String given = settings.get(Key.NAME);
+        String given = settings.get(SettingKey.NAME);
         if (stored != null && given != null && !stored.equals(given)) {
             throw new AgentException(
                     ExitCode.CONFLICT,
@@ -191,7 +191,7 @@ public final class NodeSetup {
         }
         String name = stored != null ? stored : given != null ? given : defaultName(host());
         LeafIdentity.requireName(stored != null ? "the data in " + folder.root() : "--name", name);
-        settings.put(Key.NAME, name);
+        settings.put(SettingKey.NAME, name);
     }
 
     /** Returns the node name that is stored in the data directory's {@code identity} file, or null if there is none. */
@@ -225,14 +225,14 @@ public final class NodeSetup {
     }
 
     String name() {
-        return settings.getOrDefault(Key.NAME, "");
+        return settings.getOrDefault(SettingKey.NAME, "");
     }
 
     String host() {
-        return settings.getOrDefault(Key.ADVERTISE_HOST, "");
+        return settings.getOrDefault(SettingKey.ADVERTISE_HOST, "");
     }
 
-    void put(Key key, String text) {
+    void put(SettingKey key, String text) {
         settings.put(key, text);
     }
 
@@ -245,16 +245,16 @@ public final class NodeSetup {
     /** Returns the addresses that {@code node} listens on, each with the option that sets it. */
     static List<Port> ports(NodeSettings node) {
         List<Port> ports = new ArrayList<>(List.of(
-                new Port(Key.LISTEN_CLIENT.option(), node.listenClient().get(0)),
-                new Port(Key.LISTEN_PEER.option(), node.listenPeer()),
-                new Port(Key.LISTEN_ADMIN.option(), node.listenAdmin())));
+                new Port(SettingKey.LISTEN_CLIENT.option(), node.listenClient().get(0)),
+                new Port(SettingKey.LISTEN_PEER.option(), node.listenPeer()),
+                new Port(SettingKey.LISTEN_ADMIN.option(), node.listenAdmin())));
         PeerAddress metrics = node.listenMetrics();
         if (metrics != null) {
-            ports.add(new Port(Key.LISTEN_METRICS.option(), metrics));
+            ports.add(new Port(SettingKey.LISTEN_METRICS.option(), metrics));
         }
         PeerAddress sql = node.listenSql();
         if (sql != null) {
-            ports.add(new Port(Key.LISTEN_SQL.option(), sql));
+            ports.add(new Port(SettingKey.LISTEN_SQL.option(), sql));
         }
         return ports;
     }

@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.service.InstalledService;
+import io.quorlite.agent.host.service.InstalledService.Exit;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.service.InstalledService;
-import io.quorlite.agent.service.InstalledService.Exit;
+import io.quorlite.agent.support.error.AgentException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

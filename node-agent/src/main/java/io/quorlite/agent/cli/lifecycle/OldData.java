@@ -2,13 +2,13 @@ package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.common.SuggestedCommands;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.InPlaceMove;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.JoinTicket;
-import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;

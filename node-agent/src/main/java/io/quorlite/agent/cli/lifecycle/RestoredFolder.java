@@ -1,10 +1,10 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.config.ConfigFiles;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.InPlaceMove;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.host.config.ConfigFiles;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.InPlaceMove;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
@@ -45,7 +45,7 @@ public final class RestoredFolder {
      *
      * @param given the command-line settings, used only if the node has no configuration yet
      */
-    public static RestoredFolder of(DataFolder folder, Map<Key, String> given) throws IOException {
+    public static RestoredFolder of(DataFolder folder, Map<SettingKey, String> given) throws IOException {
         boolean replaces = folder.hasData() || folder.isInitialised();
 
         DataFolder staging = replaces ? stagingFolder(folder) : folder;
@@ -98,7 +98,7 @@ public final class RestoredFolder {
      * @param added settings to add to the node's configuration
      * @return the old data's new location, or null if there was no old data
      */
-    public @Nullable Path make(Data data, Map<Key, String> added) throws IOException {
+    public @Nullable Path make(Data data, Map<SettingKey, String> added) throws IOException {
         NodeSettings settings = settings();
         if (replacesData()) {
             delete(staging.root(), List.of()); // delete files that an interrupted restore left in the staging directory

@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param config the {@code --config} file, or null for the default
  * @param given the settings given as options; environment variables are read later by {@code Configuration}
  */
-public record SettingsSource(@Nullable Path config, Map<Key, String> given) {
+public record SettingsSource(@Nullable Path config, Map<SettingKey, String> given) {
     /**
      * Loads the node's configuration from the command-line options, the environment and the configuration files.
      *
@@ -38,7 +38,7 @@ public record SettingsSource(@Nullable Path config, Map<Key, String> given) {
             return named;
         }
         if (config != null) {
-            String inFile = Configuration.load(Map.of(), Map.of(), config).text(Key.DATA_DIR);
+            String inFile = Configuration.load(Map.of(), Map.of(), config).text(SettingKey.DATA_DIR);
             return inFile.isBlank() ? otherwise : Path.of(inFile);
         }
         return otherwise;

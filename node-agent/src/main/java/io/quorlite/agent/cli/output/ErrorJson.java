@@ -1,10 +1,10 @@
 package io.quorlite.agent.cli.output;
 
 import com.google.gson.JsonObject;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.http.ErrorReply;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.http.ErrorReply;
+import io.quorlite.agent.support.http.Json;
 
 /** Formats an error as JSON for standard error. */
 public final class ErrorJson {

@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli.output;
 
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.etcd.flags;
 
-import io.quorlite.agent.config.Version;
+import io.quorlite.agent.host.config.Version;
 import io.quorlite.etcd.EtcdServerConfig;
 
 /** The texts of {@code etcd --help} and {@code etcd --version}, in the layout that launchers and scripts parse. */

@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.etcdformat.EtcdWal;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.error.ErrorTranslator;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

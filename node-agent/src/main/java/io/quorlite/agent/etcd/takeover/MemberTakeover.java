@@ -1,6 +1,6 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.storage.directory.PreparedDirectory;

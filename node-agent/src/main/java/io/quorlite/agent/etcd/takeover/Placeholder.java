@@ -1,6 +1,6 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;

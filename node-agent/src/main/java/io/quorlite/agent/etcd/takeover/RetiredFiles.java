@@ -1,6 +1,6 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.config.InPlaceMove;
+import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import java.io.IOException;

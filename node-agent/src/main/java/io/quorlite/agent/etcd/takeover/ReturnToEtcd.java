@@ -1,8 +1,8 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.config.InPlaceMove;
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.host.config.InPlaceMove;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.backup.changes.LoggedData;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.storage.directory.StoppedDirectory;

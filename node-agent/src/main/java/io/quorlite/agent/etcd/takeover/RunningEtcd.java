@@ -1,8 +1,8 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.config.Sizes;
-import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.etcd.peer.PeerClient;
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.etcdformat.EtcdContents;

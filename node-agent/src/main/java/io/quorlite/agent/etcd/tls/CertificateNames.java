@@ -1,6 +1,6 @@
 package io.quorlite.agent.etcd.tls;
 
-import io.quorlite.agent.pki.IpLiteral;
+import io.quorlite.agent.cluster.pki.IpLiteral;
 import io.quorlite.auth.Caller;
 import io.quorlite.etcd.AccessConfig;
 import java.net.InetAddress;

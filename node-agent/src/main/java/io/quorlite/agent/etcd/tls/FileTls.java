@@ -1,9 +1,9 @@
 package io.quorlite.agent.etcd.tls;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.pki.Credentials;
-import io.quorlite.agent.pki.Pem;
-import io.quorlite.agent.pki.ReloadingIdentity;
+import io.quorlite.agent.cluster.pki.Credentials;
+import io.quorlite.agent.cluster.pki.Pem;
+import io.quorlite.agent.cluster.pki.ReloadingIdentity;
+import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.etcd.tls;
 
-import io.quorlite.agent.pki.IpLiteral;
+import io.quorlite.agent.cluster.pki.IpLiteral;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

@@ -3,11 +3,11 @@ package io.quorlite.agent.admin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.error.ExitCode;
-import io.quorlite.agent.http.AdminResponse;
-import io.quorlite.agent.http.ErrorReply;
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.AdminResponse;
+import io.quorlite.agent.support.http.ErrorReply;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;

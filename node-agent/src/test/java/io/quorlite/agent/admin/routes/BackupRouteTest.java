@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.agent.admin.server.AdminCaller;
 import io.quorlite.agent.admin.server.AdminReply;
 import io.quorlite.agent.admin.server.AdminRequest;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import java.nio.channels.FileChannel;

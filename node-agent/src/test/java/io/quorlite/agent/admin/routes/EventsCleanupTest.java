@@ -8,7 +8,7 @@ import io.quorlite.agent.admin.api.EventsStep;
 import io.quorlite.agent.admin.routes.StoredEvents.Found;
 import io.quorlite.agent.admin.server.AdminCaller;
 import io.quorlite.agent.admin.server.AdminRequest;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;

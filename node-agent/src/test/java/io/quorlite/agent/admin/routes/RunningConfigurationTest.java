@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorlite.agent.admin.routes.RunningConfiguration.Change;
 import io.quorlite.agent.admin.routes.RunningConfiguration.State;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Key;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.support.error.AgentException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class RunningConfigurationTest {
     void start() throws IOException {
         write("log: {level: info}");
         running = new RunningConfiguration(
-                load(), this::load, Map.of(Key.LOG_LEVEL, next -> levels.add(next.logLevel())));
+                load(), this::load, Map.of(SettingKey.LOG_LEVEL, next -> levels.add(next.logLevel())));
     }
 
     private Configuration load() {
@@ -42,7 +42,7 @@ class RunningConfigurationTest {
         Files.writeString(folder.resolve("config.yaml"), text);
     }
 
-    private String inForce(Key key) {
+    private String inForce(SettingKey key) {
         return Objects.requireNonNull(running.settings().get(key)).text();
     }
 
@@ -58,8 +58,8 @@ class RunningConfigurationTest {
                         tuple("raft.electionTimeout", "1s", State.NEEDS_RESTART));
         assertThat(levels).containsExactly("debug");
         assertThat(running.reload()).extracting(Change::key).containsExactly("raft.electionTimeout");
-        assertThat(inForce(Key.LOG_LEVEL)).isEqualTo("debug");
-        assertThat(inForce(Key.ELECTION_TIMEOUT))
+        assertThat(inForce(SettingKey.LOG_LEVEL)).isEqualTo("debug");
+        assertThat(inForce(SettingKey.ELECTION_TIMEOUT))
                 .as("in force until the restart")
                 .isEqualTo("500ms");
     }
@@ -71,6 +71,6 @@ class RunningConfigurationTest {
         assertThatThrownBy(running::reload).isInstanceOf(AgentException.class).hasMessageContaining("did you mean");
 
         assertThat(levels).isEmpty();
-        assertThat(inForce(Key.LOG_LEVEL)).isEqualTo("info");
+        assertThat(inForce(SettingKey.LOG_LEVEL)).isEqualTo("info");
     }
 }

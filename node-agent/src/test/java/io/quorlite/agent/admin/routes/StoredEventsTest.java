@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.admin.api.EventsCleanupRequest;
 import io.quorlite.agent.admin.routes.StoredEvents.Found;
-import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.util.List;

@@ -13,9 +13,9 @@ import io.quorlite.agent.admin.server.AdminReply;
 import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.admin.server.HandlerThreads;
 import io.quorlite.agent.admin.server.Routes;
-import io.quorlite.agent.backup.BackupState;
-import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Key;
+import io.quorlite.agent.data.backup.BackupState;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
@@ -71,8 +71,8 @@ class NodeMetricsTest {
                 () -> END,
                 () -> {});
         status = new StatusSource(node);
-        RunningConfiguration configuration =
-                new RunningConfiguration(configuration(), this::configuration, Map.of(Key.LOG_LEVEL, next -> {}));
+        RunningConfiguration configuration = new RunningConfiguration(
+                configuration(), this::configuration, Map.of(SettingKey.LOG_LEVEL, next -> {}));
         routes = AdminRoutes.create(node, status, configuration, server, null, new DefragRoute(node, null));
     }
 

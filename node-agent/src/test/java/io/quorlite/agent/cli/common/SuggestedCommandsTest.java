@@ -2,7 +2,7 @@ package io.quorlite.agent.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.error.Suggestion;
+import io.quorlite.agent.support.error.Suggestion;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

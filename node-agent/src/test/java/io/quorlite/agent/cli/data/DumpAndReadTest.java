@@ -3,9 +3,9 @@ package io.quorlite.agent.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.shell.Mode;
-import io.quorlite.agent.shell.Shell;
-import io.quorlite.agent.shell.ShellSettings;
+import io.quorlite.agent.sql.shell.Mode;
+import io.quorlite.agent.sql.shell.Shell;
+import io.quorlite.agent.sql.shell.ShellSettings;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import java.io.PrintWriter;

@@ -3,7 +3,7 @@ package io.quorlite.agent.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.EtcdSnapshot;

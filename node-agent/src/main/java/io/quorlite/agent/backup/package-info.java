@@ -1,8 +1,0 @@
-/**
- * Scheduled backups: when a backup is due, which member takes it, which old backups are deleted, and the replicated
- * state that all members share. Start reading at {@link io.quorlite.agent.backup.BackupState}.
- */
-@NullMarked
-package io.quorlite.agent.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,166 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.BackupSource;
+import io.quorlite.agent.cli.common.GroupCommand;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.S3Options;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.data.backup.BackupCatalog;
+import io.quorlite.agent.data.backup.VerifiedFile;
+import io.quorlite.agent.data.backup.targets.BackupTargets;
+import io.quorlite.agent.data.restore.DecryptedFile;
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.backup.Backup;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup}: creates, verifies, lists, prunes and schedules single-file backups of the cluster's data. */
+@Command(
+        name = "backup",
+        description = "Creates, verifies, lists, prunes and schedules single-file backups of the cluster's data.",
+        subcommands = {
+            BackupCreateCommand.class,
+            BackupCommand.Verify.class,
+            BackupDrillCommand.class,
+            BackupListCommand.class,
+            BackupPruneCommand.class,
+            BackupScheduleCommand.class
+        })
+public final class BackupCommand extends GroupCommand {
+    private static final DateTimeFormatter DISPLAY_FORMAT =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT);
+
+    private static final int DATABASES_NAMED = 3;
+
+    @Command(name = "verify", description = "Verifies the checksum and every record of a backup or an etcd snapshot.")
+    static final class Verify extends AgentCommand {
+        @Parameters(paramLabel = "SOURCE", description = "The backup: a file or an s3:// URL.")
+        @SuppressWarnings("NullAway.Init") // injected by picocli
+        String file;
+
+        @Mixin
+        final BackupSource source = new BackupSource();
+
+        @Override
+        public ExitCode execute() throws Exception {
+            VerifiedFile verified;
+            boolean hasCa;
+            try (DecryptedFile decrypted = source.open(this, file)) {
+                verified = VerifiedFile.of(decrypted.file(), file);
+                hasCa = decrypted.clusterCa() != null;
+            }
+            if (global.output.isMachine()) {
+                Map<String, Object> fields = fields(file, verified);
+                fields.put("includesCa", hasCa);
+                Output.machine(out(), global.output, "Backup", fields);
+            } else {
+                ProgressLines lines = new ProgressLines(this);
+                lines.done("verified", Sizes.format(verified.bytes()) + ", sha256 " + verified.sha256());
+                lines.done("contains", describe(verified) + (hasCa ? ", and the cluster's CA" : ""));
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    /**
+     * Opens the backups at a location that the user named.
+     *
+     * @throws AgentException if the URL is invalid or the directory does not exist
+     */
+    static BackupCatalog catalog(AgentCommand command, String location, S3Options s3) {
+        String resolved = S3Options.resolve(location);
+        if (BackupTargets.isS3(location)) {
+            return BackupCatalog.open(resolved, () -> s3.settings(command));
+        }
+        if (!Files.isDirectory(Path.of(location))) {
+            throw new AgentException(ExitCode.USAGE, "NO_DIRECTORY", "Directory " + location + " does not exist.", "");
+        }
+        return BackupCatalog.open(location, () -> s3.settings(command));
+    }
+
+    static String describe(VerifiedFile file) {
+        return file.backup() == null ? describeForEtcd(file.revision()) : describe(file.backup());
+    }
+
+    static String describe(Backup backup) {
+        if (backup.isFromEtcd()) {
+            return describeForEtcd(backup.revision());
+        }
+        return "revision " + backup.revision() + " of cluster " + StatusTable.shortId(hex(backup.clusterId()))
+                + ", created on " + backup.member() + " at " + created(backup) + " UTC"
+                + databases(", with ", backup.databases()) + databases(", WITHOUT ", backup.leftOut());
+    }
+
+    /**
+     * Returns a phrase that names the SQL databases of a backup, or gives their number if there are many. The phrase
+     * starts with {@code prefix}, and is empty if there are no databases.
+     */
+    private static String databases(String prefix, List<String> names) {
+        if (names.isEmpty()) {
+            return "";
+        }
+        return names.size() > DATABASES_NAMED
+                ? prefix + names.size() + " SQL databases"
+                : prefix + "the SQL database" + (names.size() == 1 ? " " : "s ") + String.join(", ", names);
+    }
+
+    private static String describeForEtcd(long revision) {
+        return "revision " + revision + ", in etcd's format";
+    }
+
+    static String created(Backup backup) {
+        return backup.created().atOffset(ZoneOffset.UTC).format(DISPLAY_FORMAT);
+    }
+
+    static String hex(long id) {
+        return String.format(Locale.ROOT, "%016x", id);
+    }
+
+    /** Returns the description of a verified backup or etcd snapshot as fields for JSON or YAML output. */
+    static Map<String, Object> fields(String location, VerifiedFile file) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        if (file.backup() != null) {
+            fields.putAll(fields(location, file.backup()));
+        } else {
+            fields.put("file", location);
+            fields.put("format", BackupFormat.ETCD.lowerCaseName());
+            fields.put("revision", Long.toString(file.revision()));
+            fields.put("compactRevision", Long.toString(file.compactRevision()));
+        }
+        fields.put("bytes", Long.toString(file.bytes()));
+        fields.put("sha256", file.sha256());
+        return fields;
+    }
+
+    static Map<String, Object> fields(String location, Backup backup) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("file", location);
+        fields.put("format", BackupFormat.QUORLITE.lowerCaseName());
+        fields.put("clusterId", hex(backup.clusterId()));
+        fields.put("clusterName", backup.clusterName());
+        fields.put("member", backup.member());
+        fields.put("revision", Long.toString(backup.revision()));
+        fields.put("compactRevision", Long.toString(backup.compactRevision()));
+        fields.put("hash", Integer.toUnsignedString(backup.hash()));
+        fields.put("version", backup.version());
+        fields.put("created", backup.created().toString());
+        fields.put("databases", backup.databases());
+        if (!backup.leftOut().isEmpty()) {
+            fields.put("databasesLeftOut", backup.leftOut());
+        }
+        return fields;
+    }
+}

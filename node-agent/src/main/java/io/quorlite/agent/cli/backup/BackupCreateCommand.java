@@ -1,0 +1,322 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.BackupRoute;
+import io.quorlite.agent.admin.routes.ClusterCaRoute;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.InterruptOnExit;
+import io.quorlite.agent.cli.common.NewFile;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.S3Options;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.Terminal;
+import io.quorlite.agent.data.backup.BackupCatalog;
+import io.quorlite.agent.data.backup.BackupInputs;
+import io.quorlite.agent.data.backup.BackupWriter;
+import io.quorlite.agent.data.backup.VerifiedFile;
+import io.quorlite.agent.data.backup.format.Packing;
+import io.quorlite.agent.data.backup.targets.BackupTargets;
+import io.quorlite.agent.data.backup.targets.S3Location;
+import io.quorlite.agent.data.restore.RestoreChanges;
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.host.config.TemporaryDirectory;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.datastore.DatabaseStatus;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.Passphrase;
+import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import java.io.EOFException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code backup create}: fetches a backup from a running node, verifies it, and stores it in a file or in S3. */
+@Command(
+        name = "create",
+        description = {
+            "Creates an online backup from a running node: all keys with their history, leases, and"
+                    + " SQL databases. Unless it is compressed or encrypted, the backup is a SQLite database. It gets"
+                    + " its final name only after it is complete and verified.",
+            "Without --include-ca, the backup omits the cluster's certificates, private keys and join tokens. It"
+                    + " contains client data as it was stored, including any secrets, so protect the file accordingly."
+        })
+final class BackupCreateCommand extends AgentCommand {
+    private static final Duration LIMIT = Duration.ofHours(1);
+    private static final String STORED = "backup";
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final DateTimeFormatter FILE_NAME_FORMAT =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "The destination: a new file, a directory, s3://BUCKET/PREFIX, or - for standard output"
+                    + " (default: a new timestamped file in the current directory). An S3 URL that ends in .db, .zst or"
+                    + " .enc names the object.")
+    String file = "";
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "The backup format: quorlite, or etcd for a snapshot that 'etcdutl snapshot restore'"
+                    + " accepts (default: ${DEFAULT-VALUE}). 'restore' accepts both.")
+    BackupFormat format = BackupFormat.QUORLITE;
+
+    @Option(
+            names = "--passphrase-file",
+            paramLabel = "FILE",
+            description = "Encrypt the backup with the passphrase in the first line of this file.")
+    @Nullable Path passphraseFile;
+
+    @Option(
+            names = "--without",
+            paramLabel = "DATABASE",
+            split = ",",
+            description = "Exclude this SQL database, for example if it is corrupt and no other node has it. The"
+                    + " backup records the exclusion.")
+    List<String> without = new ArrayList<>();
+
+    @Option(
+            names = "--compress",
+            description = "Compress the backup with zstd. Uploaded and encrypted backups are always compressed.")
+    boolean compress;
+
+    @Option(
+            names = "--include-ca",
+            description = "Include the cluster's CA with its private key, so that clients keep their certificates after"
+                    + " a restore on new hosts. Needs --passphrase-file.")
+    boolean includeCa;
+
+    @Mixin
+    final S3Options s3 = new S3Options();
+
+    @Override
+    public ExitCode execute() throws Exception {
+        checkOptions();
+        String destination = S3Options.resolve(file);
+        boolean toS3 = BackupTargets.isS3(destination);
+        Passphrase passphrase = passphraseFile == null ? null : BackupInputs.passphrase(passphraseFile);
+        AdminClient node = AdminClients.open(this);
+        Packing packing = new Packing(
+                compress || (toS3 && format == BackupFormat.QUORLITE),
+                passphrase,
+                includeCa ? ClusterCaRoute.request(node, timeout(LIMIT)) : null);
+        String name =
+                format.prefix() + LocalDateTime.now(ZoneId.systemDefault()).format(FILE_NAME_FORMAT) + packing.suffix();
+        try {
+            if (file.equals("-")) {
+                toStandardOutput(node, packing);
+            } else if (toS3) {
+                toS3(node, packing, name);
+            } else {
+                toFile(node, packing, name);
+            }
+            return ExitCode.OK;
+        } catch (DamagedBackupException e) {
+            throw BackupInputs.corrupt("The new backup", e);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void checkOptions() {
+        boolean etcd = format != BackupFormat.QUORLITE;
+        reject(
+                etcd && !without.isEmpty(),
+                "--without cannot be used with --format etcd: an etcd snapshot never contains SQL databases");
+        reject(
+                passphraseFile != null && (etcd || file.equals("-")),
+                "--passphrase-file cannot be used with --format etcd or --file -: only a backup file in"
+                        + " the quorlite format can be encrypted");
+        reject(etcd && compress, "--compress cannot be used with --format etcd: etcdutl reads no compressed snapshot");
+        reject(
+                includeCa && passphraseFile == null,
+                "--include-ca needs --passphrase-file: only an encrypted backup can carry the CA's private key");
+    }
+
+    private static void reject(boolean invalid, String message) {
+        if (invalid) {
+            throw new AgentException(ExitCode.USAGE, message);
+        }
+    }
+
+    private void toFile(AdminClient node, Packing packing, String name) throws IOException, InterruptedException {
+        reject(
+                file.endsWith("/") && !Files.isDirectory(Path.of(file)),
+                "Directory " + file + " does not exist. Create it, or specify another path.");
+        Path target = NewFile.at(Path.of(file), name);
+        ProgressLines progress = new ProgressLines(this);
+        // beside the destination, so that the complete backup can be renamed
+        try (TemporaryDirectory temporary = TemporaryDirectory.in(Objects.requireNonNull(target.getParent()))) {
+            Path stored = temporary.path().resolve(STORED);
+            VerifiedFile verified = create(node, packing, temporary, progress);
+            BackupFiles.requireNew(target);
+            DurableFile.rename(stored, target);
+            String step = passphraseFile != null ? "encrypted" : compress ? "compressed" : "verified";
+            report(node, progress, verified, step, target.toString(), Files.size(target));
+        }
+    }
+
+    private void toS3(AdminClient node, Packing packing, String generatedName)
+            throws IOException, InterruptedException {
+        S3Location given = S3Options.location(file);
+        boolean named = !given.key().isEmpty() && file.strip().matches(".*\\.(db|zst|enc)");
+        String name = named ? given.name() : generatedName;
+        ProgressLines progress = new ProgressLines(this);
+        try (BackupCatalog catalog = BackupCommand.catalog(this, (named ? given.parent() : given).toString(), s3);
+                TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
+            String url = catalog.target().location(name);
+            if (catalog.target().find(name).isPresent()) { // also finds wrong credentials before the node does any work
+                throw new AgentException(
+                        ExitCode.CONFLICT, "FILE_EXISTS", url + " already exists and was not overwritten.", "");
+            }
+            Path stored = temporary.path().resolve(STORED);
+            VerifiedFile verified = create(node, packing, temporary, progress);
+            upload(catalog, name, stored, progress);
+            report(node, progress, verified, "uploaded", url, Files.size(stored));
+        }
+    }
+
+    private void upload(BackupCatalog catalog, String name, Path stored, ProgressLines progress) throws IOException {
+        long bytes = Files.size(stored);
+        LongConsumer shown = sent -> progress.inProgress(
+                "upload", "uploading " + Sizes.format(sent) + " / " + Sizes.format(bytes), sent, bytes);
+        shown.accept(0);
+        InterruptOnExit abortsTheUpload = new InterruptOnExit();
+        try (abortsTheUpload) {
+            if (format == BackupFormat.ETCD) {
+                catalog.target().put(name, stored, shown);
+            } else {
+                catalog.upload(name, stored, shown);
+            }
+        }
+    }
+
+    private void toStandardOutput(AdminClient node, Packing packing) throws IOException, InterruptedException {
+        reject(
+                Terminal.isInteractive(),
+                "Cannot write a binary backup to a terminal. Redirect standard output with | or >.");
+        ProgressLines progress = new ProgressLines(global.output, err());
+        OutputStream out = new FileOutputStream(FileDescriptor.out);
+        long bytes;
+        if (packing.isPlain()) {
+            bytes = download(node, out, progress);
+        } else {
+            try (TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
+                var unused = create(node, packing, temporary, progress);
+                bytes = Files.copy(temporary.path().resolve(STORED), out);
+            }
+        }
+        progress.done("backup sent", Sizes.format(bytes));
+        noteOmitted(node, progress);
+    }
+
+    /** Writes the node's backup, verified and packed, to the file {@link #STORED} in {@code temporary}. */
+    private VerifiedFile create(AdminClient node, Packing packing, TemporaryDirectory temporary, ProgressLines progress)
+            throws IOException, InterruptedException {
+        BackupWriter.Source source = plain -> {
+            BackupFiles.createPrivate(plain);
+            try (FileOutputStream out = new FileOutputStream(plain.toFile())) {
+                download(node, out, progress);
+                out.getFD().sync();
+            }
+        };
+        return new BackupWriter(source, packing, Throttle::none, progress::inProgress)
+                .write(temporary.path(), temporary.path().resolve(STORED));
+    }
+
+    private void report(
+            AdminClient node, ProgressLines progress, VerifiedFile verified, String step, String location, long bytes) {
+        progress.done(
+                "backup made",
+                "backup created",
+                BackupCommand.describe(verified) + (includeCa ? ", and the cluster's CA" : ""));
+        progress.done(step, Sizes.format(bytes) + " in " + location);
+        noteOmitted(node, progress);
+        Map<String, Object> fields = BackupCommand.fields(location, verified);
+        fields.put("storedBytes", Long.toString(bytes));
+        fields.put("includesCa", includeCa);
+        progress.result("Backup", fields);
+        if (global.output == OutputForm.QUIET) {
+            out().println(location);
+        }
+    }
+
+    private void noteOmitted(AdminClient node, ProgressLines progress) {
+        if (format != BackupFormat.ETCD) {
+            return;
+        }
+        List<DatabaseStatus> databases =
+                node.get("/v1/node", NodeStatus.class, timeout(LIMIT)).databases();
+        if (databases != null) {
+            progress.done(
+                    "NOT included",
+                    "SQL databases, which etcd's format cannot hold: "
+                            + RestoreChanges.names(
+                                    databases.stream().map(DatabaseStatus::name).toList()));
+        }
+    }
+
+    private long download(AdminClient node, OutputStream out, ProgressLines progress) {
+        progress.inProgress("copy", "the node is creating the backup", 0, 0);
+        long[] received = {0};
+        node.download(
+                "POST",
+                without.isEmpty() ? format.route() : BackupRoute.without(without),
+                (body, length) -> {
+                    receive(body, length, out, progress);
+                    received[0] = length;
+                },
+                timeout(LIMIT));
+        return received[0];
+    }
+
+    private static void receive(InputStream body, long length, OutputStream out, ProgressLines progress)
+            throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long received = 0;
+        while (received < length) {
+            int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
+            if (read < 0) {
+                throw new EOFException("the backup download ended prematurely after " + Sizes.format(received));
+            }
+            write(out, buffer, read);
+            received += read;
+            progress.inProgress(
+                    "receive", "receiving " + Sizes.format(received) + " / " + Sizes.format(length), received, length);
+        }
+    }
+
+    private static void write(OutputStream out, byte[] buffer, int length) {
+        try {
+            out.write(buffer, 0, length);
+        } catch (IOException e) {
+            // unchecked, so that AdminClient does not report a local write error as a failure of the node
+            throw new UncheckedIOException(e);
+        }
+    }
+}

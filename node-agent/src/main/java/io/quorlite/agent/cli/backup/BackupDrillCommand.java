@@ -1,0 +1,38 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.data.backup.continuous.RestoreDrill;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Json;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+
+/** {@code backup drill}: makes a node prove the continuous backup now. */
+@Command(
+        name = "drill",
+        description = {
+            "Proves the continuous backup: the node restores the latest state into a temporary directory, and compares its hash with the live store's.",
+            "For regular drills on a follower, set backup.continuous.drill."
+        })
+final class BackupDrillCommand extends AgentCommand {
+    private static final Duration LIMIT = Duration.ofHours(6);
+
+    @Override
+    public ExitCode execute() {
+        RestoreDrill.Proof proof = Json.read(
+                AdminClients.open(this).call("POST", ContinuousBackupRoutes.DRILL, null, timeout(LIMIT)),
+                RestoreDrill.Proof.class);
+        if (global.output.isMachine()) {
+            Output.machine(out(), global.output, "Drill", proof);
+        } else {
+            ProgressLines lines = new ProgressLines(this);
+            lines.done("restored", "revision " + proof.revision() + " from " + proof.target() + ", on " + proof.node());
+            lines.done("proven", "the hash " + proof.hash() + " equals the live store's");
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,180 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.S3Options;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.data.backup.BackupCatalog;
+import io.quorlite.agent.data.backup.BackupCatalog.Entry;
+import io.quorlite.agent.data.backup.BackupSettings;
+import io.quorlite.agent.data.backup.continuous.ContinuousSettings;
+import io.quorlite.agent.data.backup.continuous.RecoveryTime;
+import io.quorlite.agent.data.backup.continuous.RestorableSpan;
+import io.quorlite.agent.data.backup.continuous.SharedSettings;
+import io.quorlite.agent.data.backup.targets.BackupTargets;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.backup.Backup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup list}: lists the backups in a directory or an S3 prefix. */
+@Command(
+        name = "list",
+        description = "Lists the backups in a directory or an S3 prefix, and detects truncated ones. Use 'verify' for a"
+                + " full check.")
+final class BackupListCommand extends AgentCommand {
+    @Parameters(
+            paramLabel = "LOCATION",
+            arity = "0..1",
+            description = "A directory or s3://BUCKET/PREFIX (default: the current directory and the local node's"
+                    + " backup.directory and backup.continuous.target).")
+    @Nullable String location;
+
+    @Mixin
+    final S3Options s3 = new S3Options();
+
+    @Override
+    public ExitCode execute() throws Exception {
+        List<Entry> entries = new ArrayList<>();
+        List<String> searched = new ArrayList<>();
+        List<RestorableSpan> spans = new ArrayList<>();
+        for (String one : locations()) {
+            try (BackupCatalog catalog = BackupCommand.catalog(this, one, s3)) {
+                entries.addAll(catalog.entries(name -> true));
+                spans.addAll(RestorableSpan.in(catalog.target()));
+                searched.add(catalog.target().location(""));
+            } catch (IOException | AgentException e) {
+                if (!entries.isEmpty() && !global.output.isMachine()) {
+                    show(entries, spans, searched); // the local backups matter most while the others are out of reach
+                    out().flush();
+                }
+                throw e;
+            }
+        }
+        show(entries, spans, searched);
+        return entries.stream().allMatch(entry -> entry.problem() == null) ? ExitCode.OK : ExitCode.CORRUPTION;
+    }
+
+    private List<String> locations() throws IOException {
+        if (location != null) {
+            return List.of(location);
+        }
+        Configuration config = Configuration.load(Map.of(), System.getenv(), folder().config());
+        ContinuousSettings continuous =
+                ContinuousSettings.of(SharedSettings.lastKnown(folder()).applyTo(config), folder().root());
+        return Stream.concat(
+                        scheduledLocations(BackupSettings.of(config, folder().root())).stream(),
+                        Stream.ofNullable(continuous).map(ContinuousSettings::target))
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> scheduledLocations(BackupSettings node) throws IOException {
+        if (BackupTargets.isS3(node.directory())) {
+            return List.of("", node.directory());
+        }
+        Path scheduled = Path.of(node.directory());
+        boolean isMissing = !node.createsDirectory() && Files.notExists(scheduled);
+        boolean isSeparate = Files.isDirectory(scheduled)
+                && Files.isReadable(scheduled)
+                && !Files.isSameFile(scheduled, Path.of("").toAbsolutePath());
+        return isMissing || isSeparate ? List.of("", node.directory()) : List.of("");
+    }
+
+    private void show(List<Entry> entries, List<RestorableSpan> spans, List<String> searched) {
+        if (global.output.isMachine()) {
+            Map<String, Object> result = new LinkedHashMap<>();
+            result.put(
+                    "backups", entries.stream().map(BackupListCommand::fields).toList());
+            if (!spans.isEmpty()) {
+                result.put(
+                        "continuous",
+                        spans.stream().map(BackupListCommand::fields).toList());
+            }
+            Output.machine(out(), global.output, "Backups", result);
+        } else if (global.output == OutputForm.QUIET) {
+            entries.forEach(entry -> out().println(entry.location()));
+        } else if (entries.isEmpty() && spans.isEmpty()) {
+            out().println("there are no backups in " + String.join(" or ", searched));
+        } else {
+            TextTable table = new TextTable("CREATED (UTC)", "REVISION", "SIZE", "CLUSTER", "FILE");
+            entries.forEach(entry -> addRow(table, entry));
+            out().print(entries.isEmpty() ? "" : table);
+            boolean numbered = spans.stream().anyMatch(span -> span.timeline() > 1);
+            spans.forEach(span -> out().println(describe(span, numbered)));
+        }
+    }
+
+    private static String describe(RestorableSpan span, boolean numbered) {
+        return "continuous backup"
+                + (span.clusterId().isEmpty() ? "" : " of cluster " + StatusTable.shortId(span.clusterId()))
+                + (numbered ? ", timeline " + span.timeline() : "")
+                + (span.encrypted() ? ", encrypted" : "") + ": from "
+                + RecoveryTime.formatStart(span.earliest()) + " (revision " + span.firstRevision() + ") to "
+                + RecoveryTime.format(span.latest().toEpochMilli()) + " (revision " + span.lastRevision() + ")";
+    }
+
+    private static Map<String, Object> fields(RestorableSpan span) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("target", span.target());
+        fields.put("timeline", span.timeline());
+        fields.put("clusterId", span.clusterId());
+        fields.put("encrypted", span.encrypted());
+        fields.put("earliest", span.earliest().toString());
+        fields.put("firstRevision", Long.toString(span.firstRevision()));
+        fields.put("latest", span.latest().toString());
+        fields.put("lastRevision", Long.toString(span.lastRevision()));
+        return fields;
+    }
+
+    private void addRow(TextTable table, Entry entry) {
+        String name = location == null ? entry.location() : entry.object().name();
+        String size = Sizes.format(entry.object().bytes());
+        Backup backup = entry.backup();
+        if (backup == null) {
+            String note = entry.problem() == null
+                    ? "  uncompressed; 'verify' shows its content"
+                    : " cannot be used: " + entry.problem();
+            table.row("-", "-", size, "-", name + note);
+            return;
+        }
+        table.row(
+                BackupCommand.created(backup),
+                Long.toString(backup.revision()),
+                size,
+                StatusTable.shortId(BackupCommand.hex(backup.clusterId())),
+                name + (entry.encrypted() ? "  encrypted" : "") + (includesCa(entry) ? ", with the CA" : ""));
+    }
+
+    private static Map<String, Object> fields(Entry entry) {
+        if (entry.problem() != null) {
+            return Map.of("file", entry.location(), "problem", entry.problem());
+        }
+        Map<String, Object> fields = entry.backup() == null
+                ? new LinkedHashMap<>(Map.of("file", entry.location()))
+                : BackupCommand.fields(entry.location(), entry.backup());
+        fields.put("encrypted", entry.encrypted());
+        fields.put("storedBytes", Long.toString(entry.object().bytes()));
+        fields.put("includesCa", includesCa(entry));
+        return fields;
+    }
+
+    private static boolean includesCa(Entry entry) {
+        return entry.header() != null && entry.header().hasClusterCa();
+    }
+}

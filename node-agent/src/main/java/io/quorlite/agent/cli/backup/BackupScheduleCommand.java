@@ -1,0 +1,142 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.BackupScheduleRoute;
+import io.quorlite.agent.admin.routes.BackupScheduleRoute.Change;
+import io.quorlite.agent.admin.routes.BackupScheduleRoute.Schedule;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.data.backup.BackupSettings;
+import io.quorlite.agent.data.backup.BackupStatus;
+import io.quorlite.agent.host.config.DurationText;
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.agent.support.http.Json;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup schedule}: shows and sets the schedule of automatic backups. */
+@Command(
+        name = "schedule",
+        description = {
+            "Shows the backup schedule, the latest scheduled backup and any failure. With arguments,"
+                    + " changes the schedule for all nodes.",
+            "One node, preferably a follower, creates the backups for the whole cluster. It stores"
+                    + " them in its own backup.directory, which may be s3://BUCKET/PREFIX."
+        })
+final class BackupScheduleCommand extends AgentCommand {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    /** Whether automatic backups are enabled. */
+    enum Switch {
+        ON,
+        OFF
+    }
+
+    @Parameters(paramLabel = "on|off", arity = "0..1", description = "Enable or disable scheduled backups.")
+    @Nullable Switch state;
+
+    @Option(names = "--every", paramLabel = "TIME", description = "The interval between backups, such as 12h.")
+    @Nullable String every;
+
+    @Option(names = "--keep", paramLabel = "N", description = "The number of scheduled backups to keep.")
+    @Nullable Integer keep;
+
+    @Override
+    public ExitCode execute() {
+        Change change = change();
+        AdminClient node = AdminClients.open(this);
+        Schedule schedule = change == null
+                ? node.get(BackupScheduleRoute.PATH, Schedule.class, timeout(LIMIT))
+                : Json.read(node.call("POST", BackupScheduleRoute.PATH, change, timeout(LIMIT)), Schedule.class);
+        if (global.output.isMachine()) {
+            Output.machine(out(), global.output, "BackupSchedule", schedule);
+        } else if (global.output == OutputForm.QUIET) {
+            out().println(schedule.on() ? DurationText.format(Duration.ofSeconds(schedule.every())) : "off");
+        } else {
+            show(schedule);
+        }
+        return ExitCode.OK;
+    }
+
+    /**
+     * Returns the schedule change that the arguments request, or null if there are no arguments and the command only
+     * shows the schedule.
+     */
+    private @Nullable Change change() {
+        if (state == null && every == null && keep == null) {
+            return null;
+        }
+        if (every != null && every.matches("[\\d.\\s]*")) {
+            throw new AgentException(
+                    ExitCode.USAGE, "--every: '" + every + "' has no unit; use a duration such as 12h or 1d");
+        }
+        Duration interval = every == null ? null : DurationText.parse("--every", every, "h");
+        if (interval != null && !BackupSettings.isInterval(interval)) {
+            throw new AgentException(ExitCode.USAGE, "--every: must be between 5s and 366d, not " + every);
+        }
+        if (interval != null && state == Switch.OFF) {
+            throw new AgentException(ExitCode.USAGE, "--every cannot be combined with 'off'; omit one of them");
+        }
+        Boolean on = state == null ? (interval == null ? null : true) : (Boolean) (state == Switch.ON);
+        return new Change(on, interval == null ? null : interval.toSeconds(), keep);
+    }
+
+    private void show(Schedule schedule) {
+        BackupStatus status = schedule.status();
+        line(
+                "every",
+                schedule.on()
+                        ? interval(schedule)
+                        : "scheduled backups are off; to enable them: node-agent backup schedule on");
+        line("last", last(status));
+        if (status.file() != null) {
+            line("", status.file() + " on " + status.node());
+        }
+        if (schedule.on()) {
+            line("next", status.underWay() ? "in progress" : next(status));
+        }
+        if (status.failure() != null) {
+            line("failed", status.failure());
+            line(
+                    "",
+                    "to use another directory: "
+                            + Suggestion.on("the node that failed", "config set backup.directory=DIR"));
+        }
+        if (schedule.on() && !schedule.hereOn()) {
+            line("here", "this node creates no scheduled backups: its backup.schedule is off");
+        }
+    }
+
+    private void line(String label, String text) {
+        out().println(String.format("%-8s", label) + SuggestedCommands.withNodeOptions(text, global, false));
+    }
+
+    private static String interval(Schedule schedule) {
+        return DurationText.format(Duration.ofSeconds(schedule.every())) + ", keeping "
+                + (schedule.keep() == 1 ? "the newest backup" : "the newest " + schedule.keep() + " backups");
+    }
+
+    private static String last(BackupStatus status) {
+        return status.age() == null || status.sizeBytes() == null
+                ? "no backup yet"
+                : status.age() + " ago, revision " + status.revision() + ", " + Sizes.format(status.sizeBytes());
+    }
+
+    private static String next(BackupStatus status) {
+        Duration left =
+                status.next() == null ? Duration.ZERO : Duration.between(Instant.now(), Instant.parse(status.next()));
+        return left.toSeconds() > 0 && status.failure() == null
+                ? "in " + DurationText.format(left)
+                : "within a few minutes";
+    }
+}

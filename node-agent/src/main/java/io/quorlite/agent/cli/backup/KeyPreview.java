@@ -1,0 +1,156 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.data.KeySources;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.data.restore.ChangeSummary;
+import io.quorlite.agent.data.restore.WholeComparison;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.sql.kvsql.CompactedException;
+import io.quorlite.agent.sql.kvsql.KeySource;
+import io.quorlite.agent.sql.kvsql.NodeKeys;
+import io.quorlite.agent.sql.kvsql.ScratchSpace;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.agent.support.error.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that a restore would create, change and delete, per Kubernetes resource. For a whole restore the comparison
+ * is only informative: if it fails, the preview says why, and the restore continues.
+ */
+final class KeyPreview {
+    private static final KeyPreview NONE = new KeyPreview(null, "");
+
+    /** The time after which a comparison that delays a confirmation prompt is abandoned. */
+    private static final Duration PROMPT_DELAY_MAX = Duration.ofMinutes(2);
+
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
+
+    private final @Nullable ChangeSummary summary;
+    private final String failure;
+
+    private interface CurrentKeys {
+        /** Opens the keys that the restore replaces, or returns null if there are none. */
+        @Nullable KeySource open() throws IOException;
+    }
+
+    private KeyPreview(@Nullable ChangeSummary summary, String failure) {
+        this.summary = summary;
+        this.failure = failure;
+    }
+
+    static KeyPreview of(ChangeSummary summary) {
+        return new KeyPreview(summary, "");
+    }
+
+    /** Compares a backup with a stopped node's data, if the user will see the result before the restore. Never throws. */
+    static KeyPreview ofStopped(AgentCommand command, DataFolder folder, Path backup, boolean dryRun) {
+        if (!folder.hasData()) {
+            return dryRun ? compare(command, backup, () -> null, true) : NONE;
+        }
+        return compare(command, backup, () -> KeySources.ofStopped(folder), dryRun);
+    }
+
+    /** Compares a backup with a running cluster's keys, if the user will see the result before the restore. Never throws. */
+    static KeyPreview ofRunning(AgentCommand command, AdminClient node, Path backup, boolean dryRun) {
+        return compare(command, backup, () -> new NodeKeys(node, "", command.timeout(PAGE_TIMEOUT)), dryRun);
+    }
+
+    private static KeyPreview compare(AgentCommand command, Path backup, CurrentKeys currentKeys, boolean dryRun) {
+        if (!dryRun && command.global.yes) {
+            return NONE;
+        }
+        ProgressLines progress = new ProgressLines(command);
+        Runnable counter = counter(progress);
+        long startNanos = System.nanoTime();
+        Runnable step = () -> {
+            counter.run();
+            if (!dryRun && System.nanoTime() - startNanos > PROMPT_DELAY_MAX.toNanos()) {
+                throw new AgentException(
+                        ExitCode.TIMEOUT,
+                        "the comparison takes more than " + PROMPT_DELAY_MAX.toMinutes()
+                                + " minutes; --dry-run has no time limit");
+            }
+        };
+        try (KeySource wanted = KeySources.ofFile(backup, "");
+                KeySource current = currentKeys.open()) {
+            return of(WholeComparison.of(wanted, current, ScratchSpace.ofSqlite(System.getenv()), step));
+        } catch (IOException | SQLException | CompactedException | RuntimeException e) {
+            return new KeyPreview(
+                    null, String.valueOf(ErrorTranslator.toAgentException(e).getMessage()));
+        } finally {
+            progress.endLine();
+        }
+    }
+
+    /** Returns a callback for each key that a comparison reads, which shows the progress of a large comparison. */
+    static Runnable counter(ProgressLines progress) {
+        long[] keys = {0};
+        return () -> {
+            if (++keys[0] % 50_000 == 0) {
+                progress.inProgress(
+                        "compare", String.format(Locale.ROOT, "comparing keys: %,d read", keys[0]), keys[0], 0);
+            }
+        };
+    }
+
+    void print(ProgressLines progress) {
+        if (summary == null) {
+            if (!failure.isEmpty()) {
+                progress.say("Cannot list the changes to the keys: " + failure);
+            }
+            return;
+        }
+        if (summary.total() == 0) {
+            progress.say("No key differs from the backup.");
+            return;
+        }
+        TextTable table = new TextTable("RESOURCE OR PREFIX", "CREATE", "CHANGE", "DELETE");
+        for (ChangeSummary.Group group : summary.groups()) {
+            table.row(summary.label(group), number(group.created()), number(group.changed()), number(group.deleted()));
+        }
+        if (summary.groups().size() > 1) {
+            table.row("total", number(summary.created()), number(summary.changed()), number(summary.deleted()));
+        }
+        progress.say(table.toString().stripTrailing());
+        if (summary.deleted() > 0) {
+            progress.say("The restore DELETES " + keys(summary.deleted()) + ":");
+            list(progress, summary.deletedKeys(), summary.deleted());
+        }
+    }
+
+    /** Prints the first of {@code count} keys. */
+    static void list(ProgressLines progress, List<String> keys, long count) {
+        keys.forEach(key -> progress.say("  " + key));
+        if (count > keys.size()) {
+            progress.say("  and " + (count - keys.size()) + " more");
+        }
+    }
+
+    static String keys(long count) {
+        return count + (count == 1 ? " key" : " keys");
+    }
+
+    private static String number(long count) {
+        return Long.toString(count);
+    }
+
+    /** Adds the preview to the command's JSON result. */
+    void addTo(Map<String, Object> result) {
+        if (summary != null) {
+            result.put("keyChanges", summary);
+        } else if (!failure.isEmpty()) {
+            result.put("keyChangesError", failure);
+        }
+    }
+}

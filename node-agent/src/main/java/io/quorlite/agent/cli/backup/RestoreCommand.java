@@ -1,0 +1,350 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.admin.api.CreateTokenRequest;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.api.TokenReply;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.BackupSource;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.lifecycle.ConfigOptions;
+import io.quorlite.agent.cli.lifecycle.NodeStart;
+import io.quorlite.agent.cli.lifecycle.OldData;
+import io.quorlite.agent.cli.lifecycle.RestoredFolder;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.data.backup.VerifiedFile;
+import io.quorlite.agent.data.restore.BackupContinuation;
+import io.quorlite.agent.data.restore.CaChoice;
+import io.quorlite.agent.data.restore.DecryptedFile;
+import io.quorlite.agent.data.restore.StoppedRestore;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.DurationText;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.agent.support.http.Json;
+import io.quorlite.backup.Backup;
+import io.quorlite.backup.RestoreOptions;
+import io.quorlite.replication.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code restore}: loads a backup into the running cluster, or creates a new cluster from it. */
+@Command(
+        name = "restore",
+        description = {
+            "Restores the cluster's data from a backup. Writes made after the backup are lost; a copy"
+                    + " of the previous data is kept.",
+            "If the node is running, all nodes of its cluster load the backup at the same time and" + " keep running.",
+            "If the node is stopped, it becomes the only member of a new cluster and is started; the"
+                    + " other nodes rejoin with a token. It keeps its name and addresses. If no node exists"
+                    + " yet, the name and addresses are chosen as for 'init'.",
+            "With --prefix, --namespace or --database, only that part is restored, as ordinary new"
+                    + " writes to the running cluster."
+        })
+public final class RestoreCommand extends AgentCommand {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @Parameters(
+            paramLabel = "SOURCE",
+            description =
+                    "A backup file or an etcd snapshot, or the target of a continuous backup. It may be an s3:// URL.")
+    String source = "";
+
+    @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
+    boolean dryRun;
+
+    @Option(
+            names = "--other-cluster",
+            description = "Allow restoring a running cluster from a backup of a different cluster.")
+    boolean otherCluster;
+
+    @Option(
+            names = "--without-unreachable",
+            description =
+                    "Restore a running cluster although a node does not respond. That node loads the data when it returns.")
+    boolean withoutUnreachable;
+
+    @Option(
+            names = "--before-finalize",
+            description =
+                    "Restore a running cluster whose upgrade from 0.1 is not finalized. The cluster cannot roll back afterwards.")
+    boolean beforeFinalize;
+
+    @Option(
+            names = "--others-running",
+            description =
+                    "Restore a stopped node although other members of its cluster still run. They continue as the old cluster.")
+    boolean othersRunning;
+
+    @Option(
+            names = "--force",
+            description = "Apply --other-cluster, --without-unreachable, --before-finalize and --others-running."
+                    + " A restore that would make a node crash is always refused.")
+    boolean force;
+
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "N",
+            description = "Continue at the backup's revision plus N (default: at least a billion higher, derived"
+                    + " from the current time).")
+    @Nullable Long bumpRevision;
+
+    @Option(
+            names = "--new-ca",
+            description = "Create a new CA for a stopped node's new cluster, even if the backup includes the old one.")
+    boolean newCa;
+
+    @Option(
+            names = "--no-continue-backup",
+            description =
+                    "Give a stopped or fresh node's new cluster no continuous backup. Use it for a trial beside the running cluster.")
+    boolean noContinueBackup;
+
+    @Mixin
+    final BackupSource backupSource = new BackupSource();
+
+    @Mixin
+    final PartialRestore partial = new PartialRestore();
+
+    @Mixin
+    final ConfigOptions options = new ConfigOptions();
+
+    /** The backup, decrypted if necessary. */
+    @SuppressWarnings("NullAway.Init") // set by execute() before any use
+    private DecryptedFile decrypted;
+
+    @Override
+    public ExitCode execute() throws Exception {
+        if (bumpRevision != null && bumpRevision < 1) {
+            throw new AgentException(ExitCode.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
+        }
+        partial.validate(this);
+        if (newCa && partial.isSelected()) {
+            throw newCaOfRunningCluster();
+        }
+        try (DecryptedFile opened = backupSource.open(this, source)) {
+            decrypted = opened;
+            if (opened.isBareEtcdDatabase()) {
+                new ProgressLines(this)
+                        .say(source + " is a bare etcd database. Its structure is intact, but it has no checksum and"
+                                + " may lack the newest writes.");
+            }
+            return partial.isSelected() ? partial.run(this, source, opened.file(), dryRun) : restore();
+        }
+    }
+
+    private static AgentException newCaOfRunningCluster() {
+        return new AgentException(
+                ExitCode.USAGE,
+                "--new-ca: a restore does not change the CA of a running cluster; omit the option, or stop the node");
+    }
+
+    private long bump() {
+        return bumpRevision == null ? 0 : bumpRevision;
+    }
+
+    private ExitCode restore() throws Exception {
+        DataFolder folder = folder();
+        if (global.endpoint != null) {
+            return restoreRunning(folder);
+        }
+        folder.requireAccess();
+        // the process of an etcd command may be invisible, in a container
+        boolean launched = Files.exists(folder.etcdCommandMarker()) && Files.exists(folder.adminSocket());
+        if (launched || new BackgroundProcess(folder).process().isPresent()) {
+            return restoreRunning(folder);
+        }
+        folder.requireNoEtcdLauncher();
+        if (!dryRun) {
+            // finish an interrupted restore first, because the code below reads the node's configuration
+            RestoredFolder.finishReplacing(folder);
+        }
+        VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file(), source) : null;
+        StoppedRestore restore = new StoppedRestore(folder, decrypted, source, bump());
+        RestoredFolder restored = RestoredFolder.of(folder, given(folder));
+        CaChoice ca = CaChoice.of(decrypted.clusterCa(), newCa, restored.settings(), source);
+        BackupContinuation continuation = restore.continuation(folder, restored.settings(), !noContinueBackup);
+        long revision = restore.firstRevision();
+        if (!force && !othersRunning) {
+            restore.requireOthersStopped(RecoverCommand::listens);
+        }
+        ProgressLines progress = new ProgressLines(this);
+        KeyPreview keys = KeyPreview.ofStopped(this, folder, decrypted.file(), dryRun);
+        if (verified != null) {
+            printDryRun(
+                    progress,
+                    revision,
+                    verified,
+                    restored,
+                    restore.others(),
+                    restore.changes(),
+                    keys,
+                    ca,
+                    continuation);
+            return ExitCode.OK;
+        }
+        keys.print(progress);
+        restore.changes().forEach(progress::say);
+        if (restored.replacesData()) {
+            Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + source + "?");
+        }
+        AtomicReference<Backup> backup = new AtomicReference<>();
+        Path aside = restored.make(settings -> backup.set(restore.build(settings, ca)), continuation.settings());
+        progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
+        if (aside != null) {
+            progress.done("old data", "moved to " + aside);
+        }
+        NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
+        progress.done("node " + status.name() + " started", "revision " + status.revision());
+        report(
+                progress,
+                folder,
+                status,
+                restore,
+                aside,
+                ca,
+                continuation,
+                restored.settings().secured() ? joinToken(restore) : null);
+        return ExitCode.OK;
+    }
+
+    private ExitCode restoreRunning(DataFolder folder) throws IOException, InterruptedException {
+        // throws if options such as --name were given: a restore cannot change a node's settings
+        var unused = given(folder);
+        if (newCa) {
+            throw newCaOfRunningCluster();
+        }
+        return new ClusterRestore(this, source, decrypted.file())
+                .run(
+                        dryRun,
+                        new RestoreOptions(
+                                force || otherCluster, force || withoutUnreachable, force || beforeFinalize, bump()));
+    }
+
+    private Map<SettingKey, String> given(DataFolder folder) {
+        Map<SettingKey, String> given = options.given(this);
+        given.remove(SettingKey.DATA_DIR);
+        if (folder.isInitialised() && !given.isEmpty()) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "A restore cannot change the settings of the node in " + folder.root() + ": omit "
+                            + given.keySet().iterator().next().option()
+                            + ", or first reset the node with node-agent reset" + global.dataDirOption());
+        }
+        return given;
+    }
+
+    private void printDryRun(
+            ProgressLines progress,
+            long revision,
+            VerifiedFile backup,
+            RestoredFolder restored,
+            List<Member> others,
+            List<String> changes,
+            KeyPreview keys,
+            CaChoice ca,
+            BackupContinuation continuation) {
+        NodeSettings settings = restored.settings();
+
+        progress.done("backup is whole", "backup verified", BackupCommand.describe(backup));
+        progress.say("Would "
+                + (restored.replacesData() ? "move " + restored.folder().root() + " aside, " : "") + "make "
+                + settings.name() + " the only member of a new cluster with its data in "
+                + restored.folder().root() + ", and start it at about revision " + revision
+                + ". Older revisions would count as compacted. Writes made after the backup would be lost.");
+        keys.print(progress);
+        changes.forEach(progress::say);
+        ca.plan().forEach(progress::say);
+        continuation.plan().forEach(progress::say);
+        others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
+        progress.say("Nothing was changed.");
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("type", "result");
+        result.put("dryRun", true);
+        result.put("name", settings.name());
+        result.put("revision", Long.toString(revision));
+        result.put("movesDataAside", restored.replacesData());
+        result.put("changes", changes);
+        result.put("keepsCa", ca.keepsCa());
+        result.put("continuousTarget", Objects.requireNonNullElse(continuation.target(), ""));
+        keys.addTo(result);
+        progress.result("Restoration", result);
+    }
+
+    /** Creates a token for the other nodes. Returns null if that fails, because the restore itself has succeeded. */
+    private @Nullable TokenReply joinToken(StoppedRestore restore) {
+        try {
+            CreateTokenRequest request =
+                    new CreateTokenRequest(null, restore.joiningNodes(), "auto", null, "created by restore");
+            return Json.read(
+                    AdminClients.local(this).call("POST", "/v1/tokens", request, timeout(LIMIT)), TokenReply.class);
+        } catch (AgentException e) {
+            return null;
+        }
+    }
+
+    private void report(
+            ProgressLines progress,
+            DataFolder folder,
+            NodeStatus status,
+            StoppedRestore restore,
+            @Nullable Path aside,
+            CaChoice ca,
+            BackupContinuation continuation,
+            @Nullable TokenReply token) {
+        String id = StatusTable.shortId(status.clusterId());
+        progress.say("Cluster " + id + " is ready, with one node.");
+        if (!restore.others().isEmpty()) {
+            progress.say("The old cluster's other members must not start with their old data: a quorum of them"
+                    + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
+                    + Suggestion.on("each of them", "reset --yes"));
+        }
+        ca.outcome(folder).forEach(progress::say);
+        continuation.outcome().forEach(progress::say);
+        if (aside != null) {
+            progress.say("To return to the old data: node-agent stop" + global.dataDirOption()
+                    + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside));
+        }
+        if (token == null) {
+            progress.say("To add each other node, run here: node-agent add-node" + global.dataDirOption() + "; then: "
+                    + Suggestion.on("that node", "join --reset <token>"));
+        } else {
+            progress.say("Run this on each other host (valid "
+                    + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + token.uses() + " times):");
+            progress.say("");
+            progress.say("    node-agent join " + (restore.others().isEmpty() ? "" : "--reset ") + token.token());
+        }
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("type", "result");
+        result.put("dryRun", false);
+        result.put("clusterId", status.clusterId());
+        result.put("name", status.name());
+        result.put("revision", String.valueOf(status.revision()));
+        result.put("keepsCa", ca.keepsCa());
+        result.put("continuousTarget", Objects.requireNonNullElse(continuation.target(), ""));
+        result.put("joinToken", token == null ? "" : token.token());
+        result.put("movedTo", aside == null ? "" : aside.toString());
+        progress.result("Restoration", result);
+        if (global.output == OutputForm.QUIET) {
+            out().println(id);
+        }
+    }
+}

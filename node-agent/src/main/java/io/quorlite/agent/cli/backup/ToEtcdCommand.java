@@ -1,0 +1,78 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.etcd.takeover.ReturnToEtcd;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.support.error.ExitCode;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code recover to-etcd}: gives the data directory of a stopped {@code etcd} command back to etcd. */
+@Command(
+        name = "to-etcd",
+        description = {
+            "Makes the data directory of this stopped member startable by etcd again, and moves Quorlite's data aside.",
+            "Stop the clients and all members, and run it with the same --data on each member. Then start etcd with"
+                    + " the same command lines."
+        })
+final class ToEtcdCommand extends AgentCommand {
+    /** The data with which etcd continues. */
+    enum Data {
+        TAKEOVER,
+        CURRENT
+    }
+
+    @Option(
+            names = "--data",
+            required = true,
+            paramLabel = "WHICH",
+            description = "current for the keys as they are now, or takeover for etcd's own files, without the writes"
+                    + " since the takeover.")
+    Data data = Data.CURRENT;
+
+    @Option(
+            names = "--etcdutl",
+            paramLabel = "FILE",
+            description = "The etcdutl that writes etcd's files for --data current (default: the one on the PATH).")
+    String etcdutl = "etcdutl";
+
+    @Override
+    public ExitCode execute() throws Exception {
+        DataFolder folder = folder();
+        folder.requireAccess();
+        new BackgroundProcess(folder).requireOwner();
+        ProgressLines progress = new ProgressLines(this);
+        try (ReturnToEtcd member = ReturnToEtcd.open(folder.root())) {
+            boolean current = data == Data.CURRENT;
+            ReturnToEtcd.Plan plan = current ? member.toCurrent(etcdutl) : member.toTakeover();
+            Confirmation.ask(
+                    this,
+                    current
+                            ? "Continue with etcd from the data " + plan.clusterToken() + ", without SQL databases?"
+                                    + " That name must be the same on all members."
+                            : "Go back to etcd's revision " + plan.revision()
+                                    + ", without the writes since the takeover?");
+            Path aside = plan.apply();
+            progress.done(
+                    "etcd's files", "revision " + plan.revision() + (current ? ", data " + plan.clusterToken() : ""));
+            progress.done("Quorlite's data", "moved to " + aside);
+            progress.say("Run the same command on every other member, then start etcd. "
+                    + (current
+                            ? "etcd rejects a member whose data has another name."
+                            : "Restart all clients, because revisions are reused."));
+            progress.result(
+                    "ReturnToEtcd",
+                    Map.of(
+                            "type", "result",
+                            "revision", Long.toString(plan.revision()),
+                            "data", plan.clusterToken(),
+                            "movedTo", aside.toString()));
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,241 @@
+package io.quorlite.agent.cli.observe;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.cli.cluster.CertificateIssuance;
+import io.quorlite.agent.cli.cluster.CertificateIssuance.Outcome;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ClientCertificate;
+import io.quorlite.agent.cli.common.GroupCommand;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cluster.pki.CertificateRole;
+import io.quorlite.agent.cluster.pki.EtcdCaller;
+import io.quorlite.agent.cluster.pki.ExternalDirectory;
+import io.quorlite.agent.cluster.pki.Pem;
+import io.quorlite.agent.observe.monitoring.ExportedFile;
+import io.quorlite.agent.observe.monitoring.ScrapeConfiguration;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.members.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code monitoring}: generates configuration files for Prometheus and Grafana. */
+@Command(
+        name = "monitoring",
+        description = "Generates Prometheus and Grafana configuration for the cluster.",
+        subcommands = MonitoringCommand.Export.class)
+public final class MonitoringCommand extends GroupCommand {
+    @Command(
+            name = "export",
+            description = {
+                "Writes a Prometheus scrape configuration for the cluster's nodes, alert rules, and a"
+                        + " Grafana dashboard. Issues a metrics-only certificate for Prometheus in DIR/tls.",
+                "Run the command again after adding or removing nodes, and to renew the certificate. Files that were edited by hand are"
+                        + " not overwritten."
+            })
+    static final class Export extends AgentCommand {
+        private static final Duration CALL = Duration.ofSeconds(10);
+        private static final String HOLDER = "prometheus";
+        private static final String SCRAPE = "prometheus.yml";
+        private static final String RULES = "quorlite-rules.yml";
+        private static final String DASHBOARD = "quorlite-dashboard.json";
+
+        /** The first release whose nodes accept metrics-only certificates. */
+        private static final Release METRICS_ONLY_CERTIFICATES = new Release(0, 3);
+
+        @Option(
+                names = "--dir",
+                paramLabel = "DIR",
+                required = true,
+                description = "The output directory, which is created if it does not exist.")
+        @SuppressWarnings("NullAway.Init") // injected by picocli
+        Path directory;
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "NAME",
+                description = "The cluster's name in Prometheus and Grafana (default: the short cluster ID).")
+        @Nullable String cluster;
+
+        @Option(names = "--force", description = "Also replace files that this command did not write.")
+        boolean force;
+
+        @Override
+        public ExitCode execute() throws IOException, CertificateException {
+            AdminClient node = AdminClients.open(this);
+            ClusterStatus status = node.get("/v1/status", ClusterStatus.class, timeout(CALL));
+            Path target = directory.toAbsolutePath().normalize();
+            ExternalDirectory own = new ExternalDirectory(target.resolve("tls"), CertificateRole.METRICS);
+            ScrapeConfiguration scrape = scrape(status, own);
+            List<ExportedFile> files = List.of(
+                    new ExportedFile(SCRAPE, scrape.text(RULES)),
+                    ExportedFile.ofResource(RULES),
+                    ExportedFile.ofResource(DASHBOARD));
+            if (!force) {
+                for (ExportedFile file : files) {
+                    file.requireReplaceable(target);
+                }
+            }
+            Outcome certificate =
+                    scrape.tls() != null && scrape.tls().key().equals(own.keyFile()) ? provide(node, own) : null;
+            Files.createDirectories(target);
+            List<Path> written = new ArrayList<>();
+            for (ExportedFile file : files) {
+                written.add(file.write(target));
+            }
+            say(scrape, written, certificate, older(status));
+            return ExitCode.OK;
+        }
+
+        /** Issues Prometheus's certificate, or renews it if it is due. */
+        private Outcome provide(AdminClient node, ExternalDirectory own) throws IOException, CertificateException {
+            CertificateIssuance issuance = new CertificateIssuance(node, own, timeout(CALL));
+            if (own.isEmpty()) {
+                return issuance.issue(HOLDER, null);
+            }
+            try {
+                return issuance.renew(null, true);
+            } catch (AgentException e) {
+                if (!Set.of("REVOKED", "NOT_RENEWABLE").contains(e.code())) {
+                    throw e;
+                }
+                if (force) {
+                    return issuance.issue(HOLDER, null);
+                }
+                throw new AgentException(
+                        e.exitCode(),
+                        e.code(),
+                        String.valueOf(e.getMessage()),
+                        "Choose another --dir, or issue a new certificate with --force.");
+            }
+        }
+
+        /** Returns the names of the nodes that would reject a metrics-only certificate. */
+        private static List<String> older(ClusterStatus status) {
+            return status.members().stream()
+                    .filter(member -> Release.of(String.valueOf(member.version()))
+                            .filter(release -> release.compareTo(METRICS_ONLY_CERTIFICATES) < 0)
+                            .isPresent())
+                    .map(MemberStatus::name)
+                    .toList();
+        }
+
+        /** Without {@code --endpoint}, this command does not need {@code --cert}, so the option is meant for Prometheus. */
+        private ScrapeConfiguration.Tls tls(ClusterStatus status, ExternalDirectory own) {
+            if (older(status).isEmpty() && (global.certificate == null || global.endpoint != null)) {
+                return new ScrapeConfiguration.Tls(own.caFile(), own.certificateFile(), own.keyFile(), true);
+            }
+            ClientCertificate.Files given = ClientCertificate.files(global, folder());
+            return new ScrapeConfiguration.Tls(
+                    absolute(given.authority()),
+                    absolute(given.certificate()),
+                    absolute(given.key()),
+                    isMetricsOnly(given.certificate()));
+        }
+
+        private static boolean isMetricsOnly(Path certificate) {
+            try {
+                return EtcdCaller.isMetricsOnly(
+                        Pem.certificateBlocks(Files.readString(certificate)).get(0));
+            } catch (IOException | CertificateException e) {
+                return false; // the path may exist only on Prometheus's host
+            }
+        }
+
+        private ScrapeConfiguration scrape(ClusterStatus status, ExternalDirectory own) {
+            boolean secured = status.members().stream().anyMatch(member -> member.adminAddress() != null);
+            List<ScrapeConfiguration.Target> targets = status.members().stream()
+                    .flatMap(member -> address(member, secured)
+                            .map(address -> new ScrapeConfiguration.Target(address, member.name())))
+                    .toList();
+            if (targets.isEmpty()) {
+                throw new AgentException(
+                        ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
+            }
+            return new ScrapeConfiguration(
+                    cluster == null ? StatusTable.shortId(status.clusterId()) : cluster,
+                    targets,
+                    secured ? tls(status, own) : null);
+        }
+
+        /**
+         * Returns the address from which Prometheus scrapes a member, or an empty stream if it is unknown. With TLS,
+         * this is the admin port, which serves both etcd-compatible and Quorlite metrics. A plaintext cluster has no
+         * admin port, so the client port is used.
+         */
+        private static Stream<String> address(MemberStatus member, boolean secured) {
+            return secured
+                    ? Stream.ofNullable(member.adminAddress())
+                    : member.clientUrls().stream().limit(1).map(url -> url.replaceFirst("^http://", ""));
+        }
+
+        private static Path absolute(Path file) {
+            return file.toAbsolutePath().normalize();
+        }
+
+        private void say(
+                ScrapeConfiguration scrape, List<Path> written, @Nullable Outcome certificate, List<String> older) {
+            if (global.output.isMachine()) {
+                Output.machine(
+                        out(),
+                        global.output,
+                        "Monitoring",
+                        Map.of(
+                                "job",
+                                scrape.job(),
+                                "files",
+                                written.stream().map(Path::toString).toList()));
+                return;
+            }
+            if (global.output == OutputForm.QUIET) {
+                written.forEach(out()::println);
+                return;
+            }
+            ProgressLines lines = new ProgressLines(this);
+            int nodes = scrape.targets().size();
+            lines.done(
+                    "scrape " + nodes + (nodes == 1 ? " node" : " nodes"),
+                    written.get(0).toString());
+            lines.done("alert rules", written.get(1).toString());
+            lines.done("dashboard", written.get(2) + "  (Grafana: Dashboards, New, Import)");
+            if (certificate != null) {
+                lines.done(
+                        "certificate",
+                        certificate.certificateFile() + "  (valid until " + certificate.notAfter() + ")");
+                certificate.warnings().forEach(text -> out().println("WARNING: " + text));
+            }
+            out().println("Try it: prometheus --config.file="
+                    + SuggestedCommands.quoted(written.get(0).toString()));
+            if (scrape.tls() != null) {
+                out().println("The Prometheus user must be able to read "
+                        + scrape.tls().key() + ". " + scrape.tls().access());
+                if (!older.isEmpty()) {
+                    out().println("For a metrics-only key, export again after upgrading " + String.join(", ", older)
+                            + ".");
+                }
+            } else {
+                out().println(
+                                "These nodes run without TLS and expose only the etcd-compatible metrics, so rules and"
+                                        + " panels for Quorlite's own metrics will have no data, unless you scrape a --listen-metrics port instead.");
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorlite.agent.cli.observe;
+
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.observe.page.PageServer;
+import io.quorlite.agent.support.error.ExitCode;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code ui}: serves the cluster's status page on a loopback port and proxies its requests to the node's admin API. A
+ * browser cannot use the admin port directly, because it has no client certificate.
+ */
+@Command(
+        name = "ui",
+        description = "Serves the cluster's status page on a loopback port and prints its URL. Runs until Ctrl-C.",
+        footer = {
+            "",
+            "To open the page from another host, forward a port of your choice:",
+            "  ssh -t -L 8090:127.0.0.1:8090 HOST node-agent ui --port 8090"
+        })
+public final class UiCommand extends AgentCommand {
+    private static final Duration CALL = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--port",
+            defaultValue = "0",
+            paramLabel = "PORT",
+            description = "The loopback port (default: any free port).")
+    int port;
+
+    @Override
+    public ExitCode execute() throws Exception {
+        AdminClient client = AdminClients.open(this);
+        String name = client.get("/v1/node", NodeStatus.class, CALL).name();
+        try (PageServer page = PageServer.start(port, path -> client.call("GET", path, null, CALL))) {
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "StatusPage", Map.of("address", page.address()));
+            } else if (global.output == OutputForm.QUIET) {
+                out().println(page.address());
+            } else {
+                out().println("Serving the status page of " + name + " until Ctrl-C: " + page.address());
+            }
+            out().flush();
+            TimeUnit.NANOSECONDS.sleep(timeout(Duration.ofDays(36_500)).toNanos());
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorlite.agent.cluster.join;
+
+import io.quorlite.replication.MemberProgress;
+
+/** Tells whether a joining node is still receiving the cluster's data, as the leader sees it. Not thread-safe. */
+final class JoinProgress {
+    /** The time without progress after which a join counts as stalled. */
+    static final long STALLED_MILLIS = 120_000;
+
+    /** The bytes that count as progress. The leader's heartbeats add up to fewer within {@link #STALLED_MILLIS}. */
+    static final long BYTES_MIN = 512 << 10;
+
+    private long sentBytes = -1;
+    private long leastLag = Long.MAX_VALUE;
+    private long stalledAtMillis;
+
+    /**
+     * Records the node's state. Progress is a part of a snapshot, or a lag below every earlier one, so a node that
+     * cannot keep up with the cluster's writes stalls.
+     *
+     * @param totalSentBytes all bytes that the leader has sent to the node
+     */
+    void observe(MemberProgress node, long leaderIndex, long totalSentBytes, long nowMillis) {
+        long lag = leaderIndex - node.matchIndex();
+        boolean first = sentBytes < 0;
+        if (first || lag < leastLag || (node.copying() && totalSentBytes - sentBytes >= BYTES_MIN)) {
+            stalledAtMillis = first ? 0 : nowMillis + STALLED_MILLIS;
+            sentBytes = totalSentBytes;
+            leastLag = Math.min(leastLag, lag);
+        }
+    }
+
+    boolean isAdvancing(long nowMillis) {
+        return nowMillis < stalledAtMillis;
+    }
+}

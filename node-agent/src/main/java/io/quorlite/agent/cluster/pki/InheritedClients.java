@@ -1,0 +1,114 @@
+package io.quorlite.agent.cluster.pki;
+
+import io.quorlite.datastore.SystemRecords;
+import io.quorlite.tls.CertificateCheck;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits the clients of the cluster whose backup and CA this cluster was restored from. Every certificate names its
+ * cluster, and a restored cluster has a new ID, so the regular {@link ClientCheck} rejects those clients.
+ *
+ * <p>A restore creates a <em>grant</em> for each holder that had an unrevoked certificate in the backup. A grant admits
+ * all unrevoked certificates with the old cluster's ID and the holder's role and name, including certificates that were
+ * renewed after the backup. It is stored as an {@link IssuedCertificate}, so {@code certs status} lists it and
+ * {@code certs revoke NAME} revokes it. No grant covers node certificates or the admin certificates in the
+ * nodes' data directories, so a surviving old member can neither reach the peer port nor use the admin API. Thread-safe.
+ */
+public final class InheritedClients {
+    private static final String GRANT = "inherited-";
+
+    /** An empty revocation list: this class looks up revocations in the system records. */
+    private static final DenyList NONE_DENIED = new DenyList();
+
+    private final SystemRecords records;
+    private final InstantSource clock;
+
+    public InheritedClients(SystemRecords records, InstantSource clock) {
+        this.records = records;
+        this.clock = clock;
+    }
+
+    /** Extends the etcd port's check to inherited clients. */
+    public CertificateCheck etcd(CertificateCheck regular) {
+        return (certificate, memberId) -> refusal(regular, ClientCheck::etcd, certificate);
+    }
+
+    /** Extends the admin port's check to inherited admins and monitoring systems. */
+    public CertificateCheck admin(CertificateCheck regular) {
+        return (certificate, memberId) -> refusal(regular, ClientCheck::admin, certificate);
+    }
+
+    private interface Port {
+        ClientCheck check(LongSupplier clusterId, DenyList denyList, InstantSource clock);
+    }
+
+    private @Nullable String refusal(CertificateCheck regular, Port port, X509Certificate certificate) {
+        String refusal = regular.refusal(certificate, 0);
+        LeafIdentity holder =
+                refusal == null ? null : LeafIdentity.of(certificate).orElse(null);
+        if (holder == null) {
+            return refusal;
+        }
+        String grant = serial(holder.clusterId(), holder.role().label(), holder.name());
+        if (records.get(IssuedCertificate.RECORDS + grant).isEmpty()) {
+            return refusal;
+        }
+        // An admin from 'certs issue' may share the name of the nodes' admin certificates, which have no record here.
+        if (hasNameOfNodeAdmin(holder.role().label(), holder.name())
+                && records.get(IssuedCertificate.RECORDS + DenyList.serial(certificate))
+                        .isEmpty()) {
+            return refusal;
+        }
+        if (isRevoked(grant) || isRevoked(DenyList.serial(certificate))) {
+            return "its certificate was revoked";
+        }
+        return port.check(holder::clusterId, NONE_DENIED, clock).refusal(certificate, 0);
+    }
+
+    private boolean isRevoked(String serial) {
+        return records.get(DenyList.RECORDS + serial).isPresent();
+    }
+
+    /** Returns whether a restored cluster may accept this certificate, which excludes the nodes' own credentials. */
+    static boolean isInheritable(IssuedCertificate issued) {
+        boolean adminOfNode =
+                hasNameOfNodeAdmin(issued.role(), issued.name()) && issued.external() == null && !isGrant(issued);
+        return !issued.role().equals(CertificateRole.NODE.label()) && !adminOfNode;
+    }
+
+    private static boolean hasNameOfNodeAdmin(String role, String name) {
+        return role.equals(CertificateRole.ADMIN.label()) && name.equals(NodeSecurity.ADMIN);
+    }
+
+    static boolean isGrant(IssuedCertificate issued) {
+        return issued.serial().startsWith(GRANT);
+    }
+
+    /** Returns the grant for the holder of a certificate of the cluster {@code clusterId}. */
+    static IssuedCertificate grant(
+            long clusterId, IssuedCertificate issued, SpkiPin issuer, Instant notBefore, Instant notAfter) {
+        return new IssuedCertificate(
+                serial(clusterId, issued.role(), issued.name()),
+                issued.role(),
+                issued.name(),
+                null,
+                null,
+                issuer.toString(),
+                notBefore.getEpochSecond(),
+                notAfter.getEpochSecond(),
+                null);
+    }
+
+    /** Returns the serial number under which {@code certs status} lists the holder's grant. */
+    public static String grantSerial(LeafIdentity holder) {
+        return serial(holder.clusterId(), holder.role().label(), holder.name());
+    }
+
+    private static String serial(long clusterId, String role, String name) {
+        return GRANT + LeafIdentity.hex(clusterId) + "-" + role + "-" + name;
+    }
+}

@@ -1,0 +1,54 @@
+package io.quorlite.agent.cluster.recover;
+
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import java.util.List;
+
+/**
+ * Checks, before a cluster is recovered from one surviving member, that no other known member has a more up-to-date
+ * Raft log. Does no I/O.
+ */
+public final class ReplicaComparison {
+    private ReplicaComparison() {}
+
+    /**
+     * Checks that no other known replica has a more up-to-date Raft log.
+     *
+     * @param own the replica that is to become the new cluster
+     * @param others the other replicas that could be inspected
+     * @throws AgentException if another replica's log is more up to date, or belongs to another cluster
+     */
+    public static void requireMostUpToDate(LogEnd own, List<LogEnd> others) {
+        for (LogEnd other : others) {
+            if (!other.clusterId().equals(own.clusterId())) {
+                throw new AgentException(
+                        ExitCode.CONFLICT,
+                        "OTHER_CLUSTER",
+                        other.name() + " belongs to cluster " + other.clusterId()
+                                + ", but this node belongs to cluster " + own.clusterId() + ".",
+                        "");
+            }
+            if (!own.isAtLeastAsUpToDateAs(other)) {
+                throw new AgentException(
+                        ExitCode.REFUSED_UNSAFE,
+                        "NOT_THE_LONGEST_LOG",
+                        "Refused: the Raft log of " + other.name() + " (term " + other.lastTerm() + ", index "
+                                + other.lastIndex() + ") is more up to date than that of " + own.name() + " (term "
+                                + own.lastTerm() + ", index " + own.lastIndex() + "). Recover on " + other.name()
+                                + " instead.",
+                        "");
+            }
+        }
+    }
+
+    /**
+     * Returns the names of the members whose Raft logs were not compared with {@code own}. Entries that only those
+     * members have will be lost in the recovery.
+     */
+    public static List<String> uninspected(LogEnd own, List<LogEnd> others) {
+        return own.members().stream()
+                .filter(name -> !name.equals(own.name())
+                        && others.stream().noneMatch(other -> other.name().equals(name)))
+                .toList();
+    }
+}

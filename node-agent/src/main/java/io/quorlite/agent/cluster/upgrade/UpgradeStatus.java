@@ -1,0 +1,106 @@
+package io.quorlite.agent.cluster.upgrade;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.DatabaseSummary;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.members.Release;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of a cluster's upgrade and the operator's next step. Computing the status does no I/O.
+ *
+ * @param text the user-facing message, which is printed before {@code next}
+ * @param next the subcommand to run next; empty if there is nothing to do
+ */
+public record UpgradeStatus(State state, String text, String next) {
+    /** The first release that replicates SQL databases by pages. */
+    private static final Release PAGE_REPLICATION = new Release(0, 3);
+
+    /** The machine-readable upgrade state. */
+    public enum State {
+        /** No upgrade is in progress: all nodes run the cluster version. */
+        DONE,
+        /**
+         * An upgrade is needed or in progress: some nodes run an older version than other nodes, or than the binary
+         * that runs this command.
+         */
+        UNDER_WAY,
+        /** All nodes are upgraded, but the upgrade is not finalized and can still be rolled back. */
+        TO_FINALIZE
+    }
+
+    /**
+     * Derives the upgrade status from the cluster's status.
+     *
+     * @param binaryVersion the version of the binary that runs the command
+     */
+    public static UpgradeStatus of(ClusterStatus status, String binaryVersion) {
+        Release cluster = Readiness.version(status);
+        Release newest = status.members().stream()
+                .map(member -> Readiness.release(member.version()))
+                .flatMap(Optional::stream)
+                .max(Release::compareTo)
+                .orElse(cluster);
+        // An unfinished upgrade stays the goal, because the next upgrade cannot start before it is finalized.
+        boolean unfinished = newest.compareTo(cluster) > 0;
+        Release goal = Release.of(binaryVersion)
+                .filter(own -> !unfinished && own.compareTo(newest) > 0)
+                .orElse(newest);
+        List<String> behind = status.members().stream()
+                .filter(member -> isBehind(member.version(), goal))
+                .map(MemberStatus::name)
+                .toList();
+        if (!behind.isEmpty()) {
+            String names = behind.stream().collect(Collectors.joining(", "));
+            boolean untouched = behind.size() == status.members().size();
+            return new UpgradeStatus(
+                    State.UNDER_WAY,
+                    untouched
+                            ? "All nodes run an older version than this binary (" + binaryVersion
+                                    + "). To check whether they can be upgraded:"
+                            : "Still to be upgraded: " + names + ". Run with the newer binary:",
+                    untouched ? "upgrade check" : "upgrade run");
+        }
+        if (goal.compareTo(cluster) > 0) {
+            return new UpgradeStatus(
+                    State.TO_FINALIZE,
+                    "All nodes run version " + goal + ", but the cluster version is still " + cluster
+                            + ". To enable the new features, which rules out a rollback:",
+                    "upgrade finalize");
+        }
+        return new UpgradeStatus(State.DONE, "All nodes run version " + goal + ". There is nothing to do.", "");
+    }
+
+    /** Returns a notice of what finalization means for the cluster's SQL databases, or nothing if it does not affect them. */
+    public static Optional<String> sqlNotice(ClusterStatus status) {
+        List<DatabaseSummary> databases = status.databases();
+        if (databases == null
+                || databases.isEmpty()
+                || Readiness.version(status).compareTo(PAGE_REPLICATION) >= 0) {
+            return Optional.empty();
+        }
+        DatabaseSummary largest = Collections.max(databases, Comparator.comparingLong(DatabaseSummary::sizeBytes));
+        return Optional.of(
+                "After finalization, the first write to each SQL database replicates that whole database once, and its other writes wait meanwhile. The largest is "
+                        + largest.name() + " (" + Sizes.format(largest.sizeBytes()) + ").");
+    }
+
+    /**
+     * Returns whether {@code version} is older than {@code goal}. A null version counts as the first release (0.1),
+     * whose nodes may not report a version. Returns false if {@code version} is not a version number, as in an
+     * unreleased build.
+     */
+    private static boolean isBehind(@Nullable String version, Release goal) {
+        return version == null
+                ? Release.FIRST.compareTo(goal) < 0
+                : Readiness.release(version)
+                        .filter(release -> release.compareTo(goal) < 0)
+                        .isPresent();
+    }
+}

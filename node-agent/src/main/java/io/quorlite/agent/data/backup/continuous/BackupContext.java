@@ -1,0 +1,76 @@
+package io.quorlite.agent.data.backup.continuous;
+
+import io.quorlite.agent.data.backup.continuous.UploadState.Progress;
+import io.quorlite.agent.data.backup.targets.BackupTarget;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.backup.changes.ChangeFeed;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+
+/**
+ * The things that all tasks of a node's continuous backup share, for one set of settings. Thread-safe.
+ *
+ * @param staging a local directory for temporary files, which the node cleans at startup
+ * @param runningOffset {@link UploadState#runningMillis} minus the steady clock, while this member is the uploader
+ */
+record BackupContext(
+        Datastore store,
+        String node,
+        ContinuousSettings settings,
+        BackupTarget target,
+        Path staging,
+        BackupClock clock,
+        ChangeFeed feed,
+        BackupKey key,
+        TimelineClaim claim,
+        AtomicLong runningOffset) {
+
+    /** Opens the member's feed of changes, which the caller closes. */
+    static BackupContext open(
+            Datastore store,
+            String node,
+            ContinuousSettings settings,
+            BackupTarget target,
+            Path staging,
+            BackupClock clock) {
+        BackupKey key = new BackupKey(settings.passphraseFile());
+        TimelineClaim claim =
+                new TimelineClaim(target, key, UploadLoop.hex(store.status().clusterId()), settings.continues());
+        return new BackupContext(
+                store,
+                node,
+                settings,
+                target,
+                staging,
+                clock,
+                store.openChangeFeed(clock::millis, clock::steadyMillis),
+                key,
+                claim,
+                new AtomicLong());
+    }
+
+    UploadTiming timing() {
+        return new UploadTiming(settings.interval(), settings.retention());
+    }
+
+    /** Returns this member's ID, in hexadecimal. */
+    String member() {
+        return UploadLoop.hex(store.recentReplication().memberId());
+    }
+
+    /** Returns the current value of {@link UploadState#runningMillis}. */
+    long runningMillis() {
+        return runningOffset.get() + clock.steadyMillis();
+    }
+
+    /** Returns the effect of a successful operation on a timeline, which is void if the cluster has moved to another one meanwhile. */
+    UnaryOperator<UploadState> effect(TimelineClaim.Own own, UnaryOperator<Progress> change) {
+        return state -> {
+            Progress progress = state.progress();
+            return progress != null && progress.targetId().equals(own.marker().id())
+                    ? state.withProgress(change.apply(progress)).withRunning(runningMillis())
+                    : state;
+        };
+    }
+}

@@ -1,0 +1,59 @@
+package io.quorlite.agent.data.backup.continuous;
+
+import io.quorlite.agent.data.backup.format.Envelope;
+import io.quorlite.internal.backup.Passphrase;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's encryption key for the continuous backup. It follows the passphrase file until it has matched the target, and then stays the same,
+ * because a timeline has one passphrase. Thread-safe.
+ */
+final class BackupKey {
+    private final @Nullable Path file;
+    private @Nullable Passphrase passphrase; // guarded by this, as are the following fields
+    private Envelope envelope = Envelope.of(null);
+    private boolean matched;
+
+    /** @param file the passphrase file; null for no encryption */
+    BackupKey(@Nullable Path file) {
+        this.file = file;
+    }
+
+    synchronized Envelope envelope() throws IOException {
+        if (file != null && !matched) {
+            Passphrase read = read(file);
+            if (passphrase == null || !read.isSameAs(passphrase)) {
+                passphrase = read;
+                envelope = Envelope.of(read);
+            }
+        }
+        return envelope;
+    }
+
+    /** Notes that {@code used} has the target's passphrase. */
+    @SuppressWarnings("ReferenceEquality") // the file may have changed since
+    synchronized void matches(Envelope used) {
+        matched |= used == envelope;
+    }
+
+    /** Checks that the file still has the target's passphrase, which a restart and a restore need. */
+    synchronized void requireFileUnchanged() throws IOException {
+        if (file != null && matched && !read(file).isSameAs(Objects.requireNonNull(passphrase))) {
+            throw new IOException("the passphrase in " + file
+                    + " has changed, but the backup is still encrypted with the old one. Keep the old"
+                    + " passphrase. Put it back, or set backup.continuous.target to an empty directory or prefix");
+        }
+    }
+
+    static Passphrase read(Path file) throws IOException {
+        try {
+            return Passphrase.in(file);
+        } catch (NoSuchFileException e) {
+            throw new IOException("the passphrase file " + file + " does not exist. Copy it from another node", e);
+        }
+    }
+}

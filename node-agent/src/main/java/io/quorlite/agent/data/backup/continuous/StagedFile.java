@@ -1,0 +1,29 @@
+package io.quorlite.agent.data.backup.continuous;
+
+import io.quorlite.agent.data.backup.format.Envelope;
+import io.quorlite.internal.backup.BackupFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/** A private file in a node's staging directory, which is deleted on close. An object is written there first, so that a slow target holds nothing up. */
+record StagedFile(Path path) implements Closeable {
+    static StagedFile in(Path staging) throws IOException {
+        Path path = staging.resolve("continuous-" + UUID.randomUUID());
+        BackupFiles.createPrivate(path);
+        return new StagedFile(path);
+    }
+
+    /** Opens the file for the content of an object, which is complete after the stream is closed. */
+    OutputStream write(Envelope envelope, String context) throws IOException {
+        return envelope.wrap(Files.newOutputStream(path), context);
+    }
+
+    @Override
+    public void close() throws IOException {
+        Files.deleteIfExists(path);
+    }
+}

@@ -1,0 +1,33 @@
+package io.quorlite.agent.data.backup.continuous;
+
+import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.system.SystemTxn;
+import java.util.concurrent.CompletableFuture;
+
+/** Writes the time marks to the log while this member leads. Confined to the thread of the {@link UploadLoop}. */
+final class TimeMarker {
+    private final BackupContext context;
+    private CompletableFuture<?> committing = CompletableFuture.completedFuture(null);
+    private long nextNanos = System.nanoTime();
+
+    TimeMarker(BackupContext context) {
+        this.context = context;
+    }
+
+    /**
+     * Proposes a mark if one is due, and returns its future.
+     *
+     * @param last whether the node is stopping, so that the mark cannot wait
+     */
+    CompletableFuture<?> tick(String history, long nanos, boolean last) {
+        ReplicationStatus status = context.store().recentReplication();
+        if (status.isLeader() && committing.isDone() && (last || nanos - nextNanos >= 0)) {
+            SystemTxn mark = context.feed().clock().nextMark(history, status.term());
+            if (mark != null) {
+                nextNanos = nanos + context.timing().markInterval().toNanos();
+                committing = context.store().system().commit(mark);
+            }
+        }
+        return committing;
+    }
+}

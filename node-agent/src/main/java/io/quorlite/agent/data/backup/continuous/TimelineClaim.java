@@ -1,0 +1,190 @@
+package io.quorlite.agent.data.backup.continuous;
+
+import io.quorlite.agent.data.backup.continuous.UploadState.Progress;
+import io.quorlite.agent.data.backup.format.Envelope;
+import io.quorlite.agent.data.backup.format.NotEncryptedException;
+import io.quorlite.agent.data.backup.format.PassphraseRequiredException;
+import io.quorlite.agent.data.backup.targets.BackupTarget;
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.WrongPassphraseException;
+import io.quorlite.internal.backup.changes.ChangeStreams;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the cluster's timeline in the target, and begins one if the target is empty or the cluster descends from one of its timelines. Thread-safe. */
+final class TimelineClaim {
+    private static final String USE_ANOTHER = ". Set backup.continuous.target to an empty directory or prefix";
+
+    /** The cluster's timeline. */
+    record Own(BackupTimeline timeline, TargetMarker marker) {}
+
+    /** The cluster's log does not continue its timeline, so the cluster needs a new history ID. */
+    static final class ForkException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        ForkException(String reason) {
+            super(reason);
+        }
+    }
+
+    private final BackupTarget target;
+    private final BackupKey key;
+    private final String clusterId;
+    private final String continues;
+    private volatile @Nullable Own own;
+
+    /** @param continues see {@link ContinuousSettings#continues} */
+    TimelineClaim(BackupTarget target, BackupKey key, String clusterId, String continues) {
+        this.target = target;
+        this.key = key;
+        this.clusterId = clusterId;
+        this.continues = continues;
+    }
+
+    /** Returns the cluster's timeline, after writing its marker if necessary. */
+    Own require(UploadState state) throws IOException {
+        return Objects.requireNonNull(find(state, true));
+    }
+
+    /** Returns the cluster's timeline without writing to the target, or null if the uploader has yet to write its marker. */
+    @Nullable Own check(UploadState state) throws IOException {
+        try {
+            return find(state, false);
+        } catch (ForkException e) {
+            return null;
+        }
+    }
+
+    private @Nullable Own find(UploadState state, boolean write) throws IOException {
+        Own known = own;
+        if (known != null
+                && known.marker.history().equals(state.history())
+                && known.marker.equals(readMarker(known.timeline))) {
+            return known;
+        }
+        var unusedEnvelope = key.envelope(); // a missing passphrase file is reported even if the target is empty
+        List<BackupTimeline> timelines = new ArrayList<>(BackupTimeline.allIn(target));
+        Collections.reverse(timelines);
+        TargetMarker newest = null;
+        int next = 1;
+        for (BackupTimeline timeline : timelines) {
+            TargetMarker stored = readMarker(timeline);
+            TargetMarker marker = stored != null ? stored : recover(timeline, state.progress());
+            if (marker == null) {
+                continue;
+            }
+            if (marker.history().equals(state.history())) {
+                if (!marker.cluster().equals(clusterId)) {
+                    throw new ForkException("it was replaced by 'recover force-single'");
+                }
+                return stored != null ? accept(timeline, stored) : write ? begin(timeline, marker) : null;
+            }
+            next = Math.max(next, timeline.number() + 1);
+            newest = newest == null || isParent(marker, state) ? marker : newest;
+        }
+        if (newest != null) {
+            requireParent(newest, state);
+        }
+        return write
+                ? begin(
+                        new BackupTimeline(target, next),
+                        TargetMarker.create(
+                                clusterId, state.history(), UUID.randomUUID().toString(), key.envelope()))
+                : null;
+    }
+
+    private boolean isParent(TargetMarker marker, UploadState state) {
+        return marker.history().equals(state.parent()) || marker.history().equals(continues);
+    }
+
+    private void requireParent(TargetMarker marker, UploadState state) throws IOException {
+        if (!isParent(marker, state)) {
+            throw new IOException(target.location("") + " holds the continuous backup of "
+                    + (marker.cluster().equals(clusterId)
+                            ? "this cluster from before it was recreated"
+                            : "another cluster, " + marker.cluster())
+                    + USE_ANOTHER + ". If this cluster replaces that one, set backup.continuous.continues="
+                    + marker.history() + " instead");
+        }
+        requireSamePassphrase(marker);
+    }
+
+    /** Rebuilds a deleted marker from the header of another object. Returns null if the timeline is empty. */
+    private @Nullable TargetMarker recover(BackupTimeline timeline, @Nullable Progress progress) throws IOException {
+        ChainLink link = timeline.anyLink();
+        if (link == null) {
+            return null;
+        }
+        ChangeStreams.Owner owner;
+        try (InputStream in = timeline.open(link, key.envelope())) {
+            owner = ChangeStreams.ownerOf(in, link.isBase());
+        } catch (WrongPassphraseException | PassphraseRequiredException | NotEncryptedException e) {
+            throw otherPassphrase("is not encrypted with this node's passphrase");
+        }
+        // with its former ID the chain continues, and otherwise it starts again with a base backup
+        boolean sameChain = progress != null
+                && progress.base() != null
+                && link.isBase()
+                && progress.base().index() == link.lastIndex();
+        return TargetMarker.create(
+                UploadLoop.hex(owner.clusterId()),
+                owner.history(),
+                progress != null && sameChain
+                        ? progress.targetId()
+                        : UUID.randomUUID().toString(),
+                key.envelope());
+    }
+
+    private Own begin(BackupTimeline timeline, TargetMarker marker) throws IOException {
+        var unused = target.putIfAbsent(timeline.key(TargetMarker.NAME), marker.encode());
+        TargetMarker stored = readMarker(timeline);
+        if (stored == null) {
+            throw new IOException(timeline.location(TargetMarker.NAME) + " was written, but cannot be read back");
+        }
+        if (!stored.history().equals(marker.history()) || !stored.cluster().equals(clusterId)) {
+            throw new IOException("another cluster has just written " + timeline.location(TargetMarker.NAME));
+        }
+        return accept(timeline, stored);
+    }
+
+    private Own accept(BackupTimeline timeline, TargetMarker marker) throws IOException {
+        key.matches(requireSamePassphrase(marker));
+        Own found = new Own(timeline, marker);
+        own = found;
+        return found;
+    }
+
+    private @Nullable TargetMarker readMarker(BackupTimeline timeline) throws IOException {
+        try {
+            return TargetMarker.read(timeline);
+        } catch (DamagedBackupException e) {
+            throw new IOException(e.getMessage() + ". Delete it if it is corrupt; the uploader writes it again", e);
+        }
+    }
+
+    /** Rejects another passphrase than the target's, because no single passphrase could then restore a chain. */
+    private Envelope requireSamePassphrase(TargetMarker marker) throws IOException {
+        Envelope envelope = key.envelope();
+        if (marker.encrypted() != envelope.encrypts()) {
+            throw otherPassphrase((marker.encrypted() ? "is" : "is not") + " encrypted, but this node has "
+                    + (marker.encrypted() ? "no" : "a") + " passphrase");
+        }
+        try {
+            marker.requireKey(envelope);
+            return envelope;
+        } catch (WrongPassphraseException e) {
+            throw otherPassphrase("is encrypted with another passphrase than this node's");
+        }
+    }
+
+    private IOException otherPassphrase(String problem) {
+        return new IOException(target.location("") + " " + problem
+                + ". Correct backup.passphraseFile, or set backup.continuous.target to an empty directory or prefix");
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorlite.agent.data.backup.continuous;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The state of a timeline's pruning and merging, as part of the {@link UploadState}.
+ *
+ * @param timeline the timeline's number
+ * @param mergedIndex the log entry up to which the segments have been merged
+ * @param ages some of the base backups, oldest first
+ */
+public record Upkeep(int timeline, long mergedIndex, List<Age> ages) {
+    /** The number of base backups per retention time whose age is kept. Objects stay up to one such step longer than the retention. */
+    private static final int STEPS = 16;
+
+    /** A base backup's index, and the value of {@link UploadState#runningMillis} after its upload. */
+    public record Age(long index, long runningMillis) {}
+
+    Upkeep withBase(long index, long runningMillis, Duration retention) {
+        List<Age> kept = new ArrayList<>(ages);
+        if (kept.isEmpty() || runningMillis - kept.get(kept.size() - 1).runningMillis >= retention.toMillis() / STEPS) {
+            kept.add(new Age(index, runningMillis));
+        }
+        long expired = expiredIndex(runningMillis, retention);
+        kept.removeIf(age -> age.index < expired);
+        if (kept.size() > 2 * STEPS) {
+            kept.remove(1); // after the retention was raised; dropping an age only delays a deletion
+        }
+        return new Upkeep(timeline, mergedIndex, kept);
+    }
+
+    Upkeep mergedTo(long index) {
+        return new Upkeep(timeline, Math.max(mergedIndex, index), ages);
+    }
+
+    /** Returns the index of the newest base backup that is known to be older than the retention, or 0. No restore needs an object before it. */
+    long expiredIndex(long runningMillis, Duration retention) {
+        return ages.stream()
+                .filter(age -> runningMillis - age.runningMillis >= retention.toMillis())
+                .mapToLong(Age::index)
+                .max()
+                .orElse(0);
+    }
+}

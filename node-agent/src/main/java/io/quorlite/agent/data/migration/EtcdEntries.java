@@ -1,0 +1,107 @@
+package io.quorlite.agent.data.migration;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.etcd.proto.kv.KeyValue;
+import io.quorlite.etcd.proto.rpc.RangeRequest;
+import io.quorlite.etcd.proto.rpc.RangeResponse;
+import io.quorlite.mvcc.KeyRange;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cursor that reads a store's keys with paginated etcd Range requests, sizing each page to about {@link #PAGE_BYTES}.
+ * Uses only request options that kine, the SQL-backed etcd shim, also supports.
+ */
+final class EtcdEntries implements EntryCursor {
+    private static final long PAGE_BYTES = 4 << 20;
+    /**
+     * The maximum number of keys per Range request, the same as in kube-apiserver. The page size is estimated from
+     * earlier values, so this cap limits the response if later values are much larger.
+     */
+    private static final int PAGE_KEYS_MAX = 500;
+
+    private final EtcdConnection etcd;
+    private final Deque<KeyValue> page = new ArrayDeque<>();
+    private final long revision;
+    private final KeyRange range;
+    private @Nullable ByteString last;
+    private int limit = 50;
+    private boolean more;
+
+    /** Opens a cursor at the store's current revision. */
+    EtcdEntries(EtcdConnection etcd, KeyRange range) {
+        this.etcd = etcd;
+        this.range = range;
+        this.revision = fetch(0);
+    }
+
+    @Override
+    public long revision() {
+        return revision;
+    }
+
+    @Override
+    public @Nullable Entry next() {
+        while (page.isEmpty() && more) {
+            fetch(revision);
+        }
+        KeyValue found = page.poll();
+        if (found == null) {
+            return null;
+        }
+        long lease = etcd.isKine() ? KineLeases.id(found.getLease(), found.getKey()) : found.getLease();
+        return new Entry(found.getKey(), found.getValue(), lease, found.getModRevision());
+    }
+
+    /**
+     * Fetches the next page of keys, reading at {@code atRevision} (0 for the current revision).
+     *
+     * @return the store's revision from the response header
+     */
+    private long fetch(long atRevision) {
+        RangeResponse response = etcd.withRetries(() -> range(atRevision));
+        more = response.getMore();
+        long bytes = 1;
+        for (KeyValue found : response.getKvsList()) {
+            if (!found.getKey().equals(last)) { // old versions of kine repeat the previous page's last key
+                page.add(found);
+                last = found.getKey();
+            }
+            bytes += found.getSerializedSize();
+        }
+        limit = (int) Math.max(2, Math.min(PAGE_KEYS_MAX, PAGE_BYTES * response.getKvsCount() / bytes));
+        if (page.isEmpty() && more) {
+            throw new AgentException(
+                    ExitCode.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
+        }
+        return response.getHeader().getRevision();
+    }
+
+    private RangeResponse range(long atRevision) {
+        RangeRequest.Builder request = EtcdConnection.range(range).setRevision(atRevision);
+        if (last != null) {
+            request.setKey(last.concat(EtcdConnection.ZERO));
+        }
+        while (true) {
+            try {
+                return etcd.keys().range(request.setLimit(limit).build());
+            } catch (StatusRuntimeException e) {
+                if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || limit == 1) {
+                    throw e;
+                }
+                limit = Math.max(1, limit / 8); // the page exceeded the response size limit
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        page.clear();
+        more = false;
+    }
+}

@@ -1,0 +1,135 @@
+package io.quorlite.agent.data.restore;
+
+import io.quorlite.agent.data.backup.continuous.Recovery;
+import io.quorlite.agent.data.backup.continuous.SharedSettings;
+import io.quorlite.agent.data.backup.targets.S3Settings;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.node.NodeSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings with which the cluster that {@code restore} creates continues a continuous backup as a new timeline.
+ *
+ * @param settings the values to add to the node's configuration
+ * @param target null if the new cluster has no continuous backup
+ * @param whyNot why an existing backup is not continued; empty otherwise
+ */
+public record BackupContinuation(
+        Map<SettingKey, String> settings, @Nullable String target, String whyNot) {
+    private static final List<SettingKey> FROM_BACKUP = List.of(
+            SettingKey.BACKUP_CONTINUOUS_INTERVAL,
+            SettingKey.BACKUP_CONTINUOUS_RETENTION,
+            SettingKey.BACKUP_CONTINUOUS_DRILL);
+
+    /**
+     * The continuous backup that a file was rebuilt from, and how the command reached it.
+     *
+     * @param s3 null for a directory
+     * @param lastRevision the highest revision in the backup, even beyond the selected point
+     */
+    public record Source(
+            String target,
+            @Nullable S3Settings s3,
+            @Nullable Path passphraseFile,
+            Recovery.Result result,
+            long lastRevision) {}
+
+    /**
+     * Continues the backup that is restored or, for a backup file, the continuous backup of the node's old cluster.
+     *
+     * @param oldHistory the history ID in the node's old data; null if unknown
+     * @param wanted false if the operator has declined
+     */
+    static BackupContinuation of(
+            DecryptedFile backup, DataFolder folder, NodeSettings node, @Nullable String oldHistory, boolean wanted)
+            throws IOException {
+        Source source = backup.source();
+        Configuration old =
+                SharedSettings.lastKnown(folder).applyTo(Configuration.load(Map.of(), Map.of(), folder.config()));
+        if (source == null && old.text(SettingKey.BACKUP_CONTINUOUS_TARGET).isBlank()) {
+            return new BackupContinuation(Map.of(), null, "");
+        }
+        if (!wanted) {
+            return off("--no-continue-backup was given");
+        }
+        Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
+        SharedSettings.KEYS.stream()
+                .filter(key -> !old.get(key).origin().equals("default"))
+                .forEach(key -> settings.put(key, old.text(key)));
+        if (source == null) {
+            settings.put(SettingKey.BACKUP_CONTINUOUS_CONTINUES, Objects.requireNonNullElse(oldHistory, ""));
+            return new BackupContinuation(settings, old.text(SettingKey.BACKUP_CONTINUOUS_TARGET), "");
+        }
+        // the node's own passphrase also encrypts its scheduled backups, so it must not be cleared
+        String ownPassphrase = old.text(SettingKey.BACKUP_PASSPHRASE_FILE);
+        Path passphrase = source.passphraseFile;
+        if (passphrase == null && !ownPassphrase.isBlank()) {
+            return off(source.target + " is not encrypted, but this node has a passphrase");
+        }
+        if (passphrase != null
+                && Files.isRegularFile(passphrase)
+                && Stream.of("/dev/fd", "/dev/stdin", "/proc").noneMatch(passphrase::startsWith)) {
+            settings.put(
+                    SettingKey.BACKUP_PASSPHRASE_FILE,
+                    passphrase.toAbsolutePath().toString());
+        } else if (passphrase != null && ownPassphrase.isBlank()) {
+            return off("the node cannot read the passphrase from " + passphrase + " again");
+        }
+        SharedSettings stored = source.result.settings();
+        // the node's own settings are newer than those of the restored point
+        FROM_BACKUP.stream()
+                .filter(key -> stored.values().containsKey(key.path()))
+                .forEach(key -> settings.putIfAbsent(key, stored.text(key)));
+        settings.putAll(source.s3 == null ? Map.of() : source.s3.asConfiguration());
+        settings.put(SettingKey.BACKUP_CONTINUOUS_TARGET, source.target);
+        settings.put(SettingKey.BACKUP_CONTINUOUS_CONTINUES, source.result.history());
+        boolean hadCa =
+                stored.equals(SharedSettings.NONE) || stored.values().containsKey(SettingKey.BACKUP_INCLUDE_CA.path());
+        if (hadCa && backup.clusterCa() != null && node.secured()) {
+            settings.put(SettingKey.BACKUP_INCLUDE_CA, "true");
+        }
+        return new BackupContinuation(settings, source.target, "");
+    }
+
+    private static BackupContinuation off(String reason) {
+        return new BackupContinuation(Map.of(SettingKey.BACKUP_CONTINUOUS_TARGET, ""), null, reason);
+    }
+
+    /** Returns the sentences that a dry run prints. */
+    public List<String> plan() {
+        return target != null
+                ? List.of("Would continue the continuous backup in " + target
+                        + " as a new timeline. For a trial, add --no-continue-backup.")
+                : whyNot.isEmpty()
+                        ? List.of()
+                        : List.of("Would not continue the continuous backup, because " + whyNot + ".");
+    }
+
+    /** Returns the sentences that follow a restore. */
+    public List<String> outcome() {
+        if (target == null) {
+            return whyNot.isEmpty()
+                    ? List.of()
+                    : List.of("The new cluster has NO continuous backup, because " + whyNot + ".");
+        }
+        List<String> files = Stream.of(
+                        SettingKey.BACKUP_PASSPHRASE_FILE,
+                        SettingKey.BACKUP_S3_CREDENTIALS_FILE,
+                        SettingKey.BACKUP_S3_CA_FILE)
+                .map(key -> settings.getOrDefault(key, ""))
+                .filter(file -> !file.isEmpty())
+                .toList();
+        return List.of("The continuous backup continues in " + target + " as a new timeline."
+                + (files.isEmpty() ? "" : " Each other host needs " + String.join(" and ", files) + "."));
+    }
+}

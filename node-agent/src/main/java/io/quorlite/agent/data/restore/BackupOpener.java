@@ -1,0 +1,185 @@
+package io.quorlite.agent.data.restore;
+
+import io.quorlite.agent.data.backup.BackupInputs;
+import io.quorlite.agent.data.backup.continuous.Recovery;
+import io.quorlite.agent.data.backup.format.NotEncryptedException;
+import io.quorlite.agent.data.backup.format.PassphraseRequiredException;
+import io.quorlite.agent.data.backup.targets.BackupTarget;
+import io.quorlite.agent.data.backup.targets.BackupTarget.StoredObject;
+import io.quorlite.agent.data.backup.targets.BackupTargets;
+import io.quorlite.agent.data.backup.targets.S3Location;
+import io.quorlite.agent.data.backup.targets.S3Settings;
+import io.quorlite.agent.data.backup.targets.TargetException;
+import io.quorlite.agent.host.config.TemporaryDirectory;
+import io.quorlite.agent.sql.kvsql.ScratchSpace;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.internal.backup.WrongPassphraseException;
+import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the source that a user named into a plain backup file. The source is a file, an S3 object, or the directory or S3
+ * prefix of a continuous backup.
+ *
+ * @param passphraseFile the file with the passphrase, or null if none was given
+ * @param bareEtcdDatabase whether to accept a copy of etcd's {@code member/snap/db}, which has no checksum
+ * @param s3 is called only for a source in S3
+ */
+public record BackupOpener(
+        @Nullable Path passphraseFile,
+        boolean bareEtcdDatabase,
+        Supplier<S3Settings> s3,
+        Recovery.Options options,
+        Listener listener) {
+    /** A receiver of the progress of a download or a replay. */
+    public interface Listener extends Recovery.Listener {
+        void downloading(long receivedBytes, long totalBytes);
+
+        void replayed(RecoveryPoint point, Recovery.Result result);
+
+        /** Reports that a download or a replay has completed or failed. */
+        void stepEnded();
+    }
+
+    /**
+     * Opens a backup. Closing the result deletes any temporary files.
+     *
+     * @param source a path or a valid S3 URL
+     * @param point the state to rebuild from a continuous backup, or null to accept any backup at its latest state
+     * @return null if a point is given, but the source is no continuous backup
+     */
+    public @Nullable DecryptedFile open(String source, @Nullable RecoveryPoint point) throws IOException {
+        S3Location url = BackupTargets.isS3(source) ? S3Location.parse(source) : null;
+        if (url == null && !Files.isDirectory(Path.of(source))) {
+            Path file = Path.of(source);
+            return point == null ? DecryptedFile.of(file, passphraseFile, bareEtcdDatabase, file.toString()) : null;
+        }
+        TargetException denied = null;
+        if (url != null && point == null && !url.key().isEmpty()) {
+            // Unlike the search for a continuous backup, this needs no permission to list the bucket.
+            try (BackupTarget parent = BackupTargets.open(url.parent().toString(), s3.get())) {
+                StoredObject object = parent.find(url.name()).orElse(null);
+                if (object != null && object.bytes() > 0) { // some servers report a folder as an empty object
+                    return download(parent, object);
+                }
+            } catch (TargetException e) {
+                if (!isDenied(e)) {
+                    throw e;
+                }
+                denied = e; // credentials for PREFIX/* cannot read the key PREFIX
+            }
+        }
+        try (BackupTarget target = url == null
+                ? BackupTargets.open(Path.of(source).toAbsolutePath().normalize())
+                : BackupTargets.open(url.toString(), s3.get())) {
+            if (isContinuous(target, denied)) {
+                return rebuild(target, Objects.requireNonNullElse(point, RecoveryPoint.LATEST));
+            }
+        }
+        if (point != null) {
+            return null;
+        }
+        if (denied != null) { // the URL may name an object that the credentials cannot read
+            throw new AgentException(
+                    ExitCode.TOKEN,
+                    ExitCode.TOKEN.name(),
+                    String.valueOf(denied.getMessage()),
+                    "There is no continuous backup under that prefix either. To see the backups there: node-agent backup list "
+                            + url);
+        }
+        throw new AgentException(
+                ExitCode.USAGE,
+                "NO_FILE",
+                source + " is neither a backup file nor a continuous backup.",
+                "To see the backups there: node-agent backup list " + (url == null ? source : url.parent()));
+    }
+
+    /** Returns whether a target holds a continuous backup. If this check is denied too, throws the first denial. */
+    private static boolean isContinuous(BackupTarget target, @Nullable TargetException denied) throws IOException {
+        try {
+            return Recovery.isIn(target);
+        } catch (TargetException e) {
+            throw denied != null && isDenied(e) ? denied : e;
+        }
+    }
+
+    private static boolean isDenied(TargetException failure) {
+        return failure.getCause() instanceof AgentException cause && cause.exitCode() == ExitCode.TOKEN;
+    }
+
+    private DecryptedFile download(BackupTarget target, StoredObject object) throws IOException {
+        DownloadedBackup copy = DownloadedBackup.of(target, object, listener);
+        try {
+            return DecryptedFile.of(copy.file(), passphraseFile, bareEtcdDatabase, target.location(object.name()))
+                    .closing(copy);
+        } catch (IOException | RuntimeException e) {
+            copy.close();
+            throw e;
+        }
+    }
+
+    private DecryptedFile rebuild(BackupTarget target, RecoveryPoint point) throws IOException {
+        Recovery recovery = list(target);
+        Path parent = ScratchSpace.ofSqlite(System.getenv()).directory();
+        TemporaryDirectory directory = TemporaryDirectory.in(parent);
+        boolean rebuilt = false;
+        try {
+            Path file = directory.path().resolve("backup.db");
+            Recovery.Result result = recovery.rebuild(point, file);
+            listener.replayed(point, result);
+            String location = target.location("");
+            var source = new BackupContinuation.Source(
+                    location,
+                    BackupTargets.isS3(location) ? s3.get() : null,
+                    passphraseFile,
+                    result,
+                    recovery.lastRevision());
+            DecryptedFile opened = DecryptedFile.temporary(directory, file, recovery.clusterCa(), source);
+            rebuilt = true;
+            return opened;
+        } catch (InsufficientSpaceException e) {
+            throw new AgentException(
+                    ExitCode.NO_SPACE,
+                    "NO_SPACE",
+                    "Cannot replay the continuous backup in " + parent + ": " + e.getMessage() + ".",
+                    "Set TMPDIR to a directory with more space.");
+        } catch (OutOfMemoryError e) {
+            throw new AgentException(
+                    ExitCode.NO_SPACE,
+                    "NO_SPACE",
+                    "Cannot replay the continuous backup: its keys do not fit in a heap of "
+                            + (Runtime.getRuntime().maxMemory() >> 20) + " MiB.",
+                    "Run the command with NODE_AGENT_HEAP set to the heap that the nodes have.");
+        } finally {
+            listener.stepEnded();
+            if (!rebuilt) {
+                directory.close();
+            }
+        }
+    }
+
+    private Recovery list(BackupTarget target) throws IOException {
+        String source = target.location("");
+        try {
+            return new Recovery(
+                    target, passphraseFile == null ? null : BackupInputs.passphrase(passphraseFile), listener, options);
+        } catch (PassphraseRequiredException e) {
+            throw BackupInputs.encrypted(source);
+        } catch (NotEncryptedException e) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "NOT_ENCRYPTED",
+                    source + " is not encrypted, so the passphrase cannot prove its origin.",
+                    "If that is expected, omit --passphrase-file.");
+        } catch (WrongPassphraseException e) {
+            throw BackupInputs.wrongPassphrase(source, passphraseFile);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorlite.agent.data.restore;
+
+import io.quorlite.agent.cluster.pki.ExportedCa;
+import io.quorlite.agent.cluster.pki.PkiDirectory;
+import io.quorlite.agent.cluster.pki.RestoredCa;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether the cluster that {@code restore} creates gets the backup's CA or a new one, and reports the result. */
+public final class CaChoice {
+    private final @Nullable ExportedCa kept;
+
+    /** Why the backup's CA is not used; empty if it is used or the backup has none. */
+    private final String whyUnused;
+
+    private CaChoice(@Nullable ExportedCa kept, String whyUnused) {
+        this.kept = kept;
+        this.whyUnused = whyUnused;
+    }
+
+    /**
+     * Chooses the CA.
+     *
+     * @param exported the CA in the backup, or null
+     * @param source the backup as the user named it
+     * @throws AgentException if the backup's CA should be used, but has expired or cannot be read
+     */
+    public static CaChoice of(byte @Nullable [] exported, boolean newCa, NodeSettings node, String source) {
+        if (exported == null) {
+            return new CaChoice(null, "");
+        }
+        if (newCa || !node.secured()) {
+            return new CaChoice(null, newCa ? "--new-ca was given" : "this node runs without TLS");
+        }
+        try {
+            return new CaChoice(ExportedCa.parse(exported, Instant.now()), "");
+        } catch (CertificateException e) {
+            throw new AgentException(
+                    ExitCode.IDENTITY,
+                    "UNUSABLE_CA",
+                    "Cannot use the CA in " + source + ": " + e.getMessage() + ".",
+                    "Check this host's clock. To restore the data with a new CA, add --new-ca.");
+        }
+    }
+
+    public boolean keepsCa() {
+        return kept != null;
+    }
+
+    /** Stores the CA, if it is kept, in a data directory that has just been restored. */
+    void stage(DataFolder restored) throws IOException {
+        if (kept != null) {
+            RestoredCa.stage(
+                    kept, new PkiDirectory(restored.pki()), restored.clusterId().orElseThrow(), Instant.now());
+        }
+    }
+
+    /** Returns the sentences that a dry run prints. */
+    public List<String> plan() {
+        if (kept != null) {
+            return List.of("Would keep the CA in the backup (" + kept.pin() + "), so clients could keep their"
+                    + " certificates." + (kept.isRotating() ? " Its CA rotation would continue." : ""));
+        }
+        return whyUnused.isEmpty()
+                ? List.of()
+                : List.of("Would not use the CA in the backup, because " + whyUnused + ".");
+    }
+
+    /** Returns the sentences about certificates that follow a restore. */
+    public List<String> outcome(DataFolder folder) {
+        if (kept != null) {
+            return List.of(
+                    "The cluster kept the CA in the backup (" + kept.pin() + "). Clients can keep their certificates;"
+                            + " admins need the new admin.crt and admin.key in " + folder.pki(),
+                    "Clients also still trust the old cluster's nodes, so make sure that those nodes stay down."
+                            + (kept.isRotating() ? " The CA rotation in the backup continues." : ""));
+        }
+        String newFiles = "Clients over TCP need the new ca.crt, client.crt and client.key in " + folder.pki();
+        return whyUnused.isEmpty()
+                ? List.of(newFiles)
+                : List.of("The CA in the backup was not used, because " + whyUnused + ".", newFiles);
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorlite.agent.data.restore;
+
+import io.quorlite.agent.data.backup.BackupInputs;
+import io.quorlite.agent.data.backup.format.PackedBackup;
+import io.quorlite.agent.data.backup.format.SnapshotArchive;
+import io.quorlite.agent.host.config.TemporaryDirectory;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.BackupHeader;
+import io.quorlite.internal.backup.BareEtcdDatabase;
+import io.quorlite.internal.backup.Passphrase;
+import io.quorlite.internal.backup.WrongPassphraseException;
+import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A plain backup or etcd snapshot: the user's file itself or, if that is encrypted, compressed or a bare etcd database,
+ * a converted copy in a private temporary directory. The copy is deleted on close and if the command is interrupted.
+ * Not thread-safe.
+ */
+public final class DecryptedFile implements AutoCloseable {
+    /** The limit for archives inside archives, such as a zipped snapshot that a transfer compressed again. */
+    private static final int ARCHIVE_LAYERS_MAX = 3;
+
+    private Path file;
+    private byte @Nullable [] clusterCa;
+    private BackupContinuation.@Nullable Source source;
+    private boolean bareEtcdDatabase;
+    private Closeable origin = () -> {};
+
+    private @Nullable TemporaryDirectory directory; // null while the user's own file is used
+
+    private DecryptedFile(Path file) {
+        this.file = file;
+    }
+
+    /**
+     * Opens a backup or etcd snapshot, recognizing its format by content.
+     *
+     * @param passphraseFile the file with the passphrase, or null if none was given
+     * @param bareEtcdDatabase whether to accept a copy of etcd's {@code member/snap/db}, which has no checksum
+     * @param source the backup as the user named it, for errors; differs from {@code file} after a download
+     */
+    static DecryptedFile of(Path file, @Nullable Path passphraseFile, boolean bareEtcdDatabase, String source)
+            throws IOException {
+        BackupInputs.requireFile(file);
+        DecryptedFile opened = new DecryptedFile(file);
+        boolean succeeded = false;
+        try {
+            opened.extractArchives();
+            opened.unpack(passphraseFile, source);
+            opened.convertBareDatabase(bareEtcdDatabase, source);
+            succeeded = true;
+            return opened;
+        } catch (WrongPassphraseException e) {
+            throw BackupInputs.wrongPassphrase(source, passphraseFile);
+        } catch (DamagedBackupException e) {
+            throw BackupInputs.corrupt(source, e);
+        } catch (InsufficientSpaceException e) {
+            throw new AgentException(
+                    ExitCode.NO_SPACE,
+                    "NO_SPACE",
+                    "Cannot unpack " + source + " in " + temporaryParent(file) + ": " + e.getMessage() + ".",
+                    "Free disk space there, or move the file to a writable directory on a larger disk.");
+        } finally {
+            if (!succeeded) {
+                opened.close();
+            }
+        }
+    }
+
+    /**
+     * Takes ownership of a temporary directory with a plain backup. Closing the result deletes the directory's tree.
+     *
+     * @param clusterCa the exported CA that belongs to the backup, or null
+     */
+    static DecryptedFile temporary(
+            TemporaryDirectory directory,
+            Path file,
+            byte @Nullable [] clusterCa,
+            BackupContinuation.@Nullable Source source) {
+        DecryptedFile rebuilt = new DecryptedFile(file);
+        rebuilt.clusterCa = clusterCa;
+        rebuilt.source = source;
+        rebuilt.directory = directory;
+        return rebuilt;
+    }
+
+    private void extractArchives() throws IOException {
+        int layers = 0;
+        for (SnapshotArchive archive; (archive = SnapshotArchive.of(file)) != null; ) {
+            if (++layers > ARCHIVE_LAYERS_MAX) {
+                throw new DamagedBackupException("it has more than " + ARCHIVE_LAYERS_MAX
+                        + " archives inside each other; extract the snapshot first");
+            }
+            Path extracted = temporaryFile("extracted-" + layers);
+            archive.extract(file, extracted);
+            continueWith(extracted);
+        }
+    }
+
+    private void unpack(@Nullable Path passphraseFile, String source) throws IOException {
+        BackupHeader header = PackedBackup.readHeader(file);
+        if (header == null) {
+            return;
+        }
+        Passphrase passphrase = null;
+        if (header.encrypted()) {
+            if (passphraseFile == null) {
+                throw BackupInputs.encrypted(source);
+            }
+            passphrase = BackupInputs.passphrase(passphraseFile);
+        }
+        Path plain = temporaryFile("backup.db");
+        clusterCa = PackedBackup.unpack(file, plain, passphrase);
+        continueWith(plain);
+    }
+
+    private void convertBareDatabase(boolean allowed, String source) throws IOException {
+        if (!BareEtcdDatabase.isBare(file)) {
+            return;
+        }
+        if (!allowed) {
+            throw new AgentException(
+                    ExitCode.CORRUPTION,
+                    "DAMAGED_BACKUP",
+                    source + " cannot be used: the etcd snapshot has no SHA-256 trailer. It is truncated, or was"
+                            + " copied from etcd's data directory and may lack the newest writes.",
+                    "Create a complete snapshot with 'etcdctl snapshot save'. If a copy of member/snap/db is all that"
+                            + " is left, add --bare-etcd-db.");
+        }
+        Path snapshot = temporaryFile("snapshot.db");
+        BareEtcdDatabase.toSnapshot(file, snapshot);
+        continueWith(snapshot);
+        bareEtcdDatabase = true;
+    }
+
+    private Path temporaryFile(String name) throws IOException {
+        if (directory == null) {
+            directory = TemporaryDirectory.in(temporaryParent(file));
+        }
+        return directory.path().resolve(name);
+    }
+
+    private static Path temporaryParent(Path file) {
+        Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        // backups are often on read-only media
+        return Files.isWritable(parent) ? parent : TemporaryDirectory.defaultParent();
+    }
+
+    /** Switches to the result of a conversion, and deletes the conversion's input unless that is the user's file. */
+    private void continueWith(Path converted) throws IOException {
+        if (directory != null && file.startsWith(directory.path())) {
+            Files.delete(file);
+        }
+        file = converted;
+    }
+
+    /** Takes ownership of the temporary place that the backup came from, such as a download, and returns this object. */
+    DecryptedFile closing(Closeable temporaryOrigin) {
+        origin = temporaryOrigin;
+        return this;
+    }
+
+    public Path file() {
+        return file;
+    }
+
+    /** Returns the cluster's exported CA, or null if the backup does not include it. */
+    public byte @Nullable [] clusterCa() {
+        return clusterCa;
+    }
+
+    /** Returns the continuous backup that the file was rebuilt from, or null for any other source. */
+    public BackupContinuation.@Nullable Source source() {
+        return source;
+    }
+
+    /** Returns whether the file was converted from a copy of etcd's {@code member/snap/db}. */
+    public boolean isBareEtcdDatabase() {
+        return bareEtcdDatabase;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (Closeable unused = origin) {
+            origin = () -> {};
+            if (directory != null) {
+                directory.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorlite.agent.data.restore;
+
+import io.quorlite.agent.admin.api.KeyWrite;
+import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
+import io.quorlite.agent.support.http.KeyText;
+import io.quorlite.mvcc.KeyValue;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Sends the changes of a partial restore to the cluster, in batches and in order. Not thread-safe. */
+public final class KeyWriter {
+    /** The size at which a batch is sent, in characters of keys and values. A larger write is sent alone. */
+    private static final int BATCH_CHARS = 1 << 20;
+
+    private static final int KEYS_LISTED_MAX = 20;
+
+    private final RestoreTarget target;
+    private final LongConsumer progress;
+    private final List<KeyWrite> batch = new ArrayList<>();
+    private final List<String> conflictKeys = new ArrayList<>();
+    private final List<String> tooLargeKeys = new ArrayList<>();
+    private long batchChars;
+    private long sent;
+    private long conflicts;
+    private long tooLarge;
+
+    /**
+     * The outcome of the writes. The component names are JSON fields.
+     *
+     * @param written the number of keys that were put or deleted
+     * @param conflicts the number of keys that were skipped because another client wrote them after the comparison
+     * @param tooLarge the number of keys that were skipped because they exceed the node's request limit
+     * @param conflictKeys the first of the conflicting keys
+     * @param tooLargeKeys the first of the keys that are too large
+     */
+    public record Outcome(
+            long written, long conflicts, long tooLarge, List<String> conflictKeys, List<String> tooLargeKeys) {}
+
+    /** @param progress receives the number of changes sent so far */
+    KeyWriter(RestoreTarget target, LongConsumer progress) {
+        this.target = target;
+        this.progress = progress;
+    }
+
+    /** Adds a change. {@code leaseTtlSeconds} is 0 if the wanted key has no lease. */
+    void add(KeyChange change, long leaseTtlSeconds) throws InterruptedException {
+        String key = KeyText.of(change.key());
+        long revision = change.current() == null ? 0 : change.current().modRevision();
+        KeyValue wanted = change.wanted();
+        KeyWrite write = wanted == null
+                ? new KeyWrite(KeyWrite.DELETE, key, revision, "", 0, 0)
+                : new KeyWrite(
+                        KeyWrite.PUT,
+                        key,
+                        revision,
+                        Base64.getEncoder().encodeToString(wanted.value().unsafeArray()),
+                        leaseTtlSeconds == 0 ? 0 : wanted.lease(),
+                        leaseTtlSeconds);
+        long chars = (long) key.length() + write.value().length();
+        if (batch.size() == KeyRestoreRoutes.ITEMS_MAX || batchChars + chars > BATCH_CHARS) {
+            flush();
+            progress.accept(sent);
+        }
+        batch.add(write);
+        batchChars += chars;
+    }
+
+    private void flush() throws InterruptedException {
+        if (batch.isEmpty()) {
+            return;
+        }
+        KeyRestoreRoutes.Skipped skipped = target.write(batch);
+        conflicts += list(skipped.conflicts(), conflictKeys);
+        tooLarge += list(skipped.tooLarge(), tooLargeKeys);
+        sent += batch.size();
+        batch.clear();
+        batchChars = 0;
+    }
+
+    private int list(List<Integer> indexes, List<String> keys) {
+        indexes.stream()
+                .limit(KEYS_LISTED_MAX - keys.size())
+                .forEach(
+                        index -> keys.add(ChangeTally.shortened(batch.get(index).key())));
+        return indexes.size();
+    }
+
+    Outcome finish() throws InterruptedException {
+        flush();
+        return new Outcome(
+                sent - conflicts - tooLarge, conflicts, tooLarge, List.copyOf(conflictKeys), List.copyOf(tooLargeKeys));
+    }
+}

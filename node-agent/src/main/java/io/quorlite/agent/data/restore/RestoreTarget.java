@@ -1,0 +1,107 @@
+package io.quorlite.agent.data.restore;
+
+import io.quorlite.agent.admin.api.KeyWrite;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
+import io.quorlite.agent.sql.kvsql.CompactedException;
+import io.quorlite.agent.sql.kvsql.KeySource;
+import io.quorlite.agent.sql.kvsql.NodeKeys;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.http.AdminResponse;
+import io.quorlite.agent.support.http.Json;
+import io.quorlite.agent.support.http.KeyText;
+import io.quorlite.mvcc.Bytes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The keys of the running cluster, through one node's admin API. Calls are retried while the cluster is busy or has no
+ * leader. Not thread-safe.
+ */
+public final class RestoreTarget {
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(60);
+    private static final long PAUSE_MILLIS = 100;
+
+    /** The codes of the errors after which a call is repeated. A lease can expire between its grant and the put. */
+    private static final Set<String> TRANSIENT = Set.of(
+            "NO_LEADER",
+            "LEADER_CHANGED",
+            "TIMEOUT",
+            "OUTCOME_UNKNOWN",
+            "OVERLOADED",
+            "BUSY",
+            "UPLOAD_UNDER_WAY",
+            "LEASE_NOT_FOUND",
+            AdminClient.NO_ANSWER);
+
+    private final AdminClient node;
+    private final Duration timeout;
+
+    /** @param timeout the timeout of each call */
+    public RestoreTarget(AdminClient node, Duration timeout) {
+        this.node = node;
+        this.timeout = timeout;
+    }
+
+    /** Throws if the node is not running, or if its version cannot restore a part of a backup. */
+    public void requireSupported() {
+        var unused = node.get(KeyRestoreRoutes.LEASES, KeyRestoreRoutes.LeaseTtls.class, timeout);
+    }
+
+    public long clusterId() {
+        return Long.parseUnsignedLong(
+                node.get("/v1/node", NodeStatus.class, timeout).clusterId(), 16);
+    }
+
+    /** Visits the current keys with a prefix. They need not be from one revision, because each write is conditional. */
+    void read(Bytes prefix, KeySource.Visitor visitor) throws IOException, CompactedException {
+        new NodeKeys(node, KeyText.of(prefix), timeout).latest(visitor);
+    }
+
+    /** Returns the granted TTL of each lease in seconds, or 0 for a lease that does not exist. */
+    List<Long> leaseTtls(List<Long> ids) throws InterruptedException {
+        String query = ids.stream().map(id -> "id=" + id).collect(Collectors.joining("&", "?", ""));
+        return withRetries(() -> node.get(KeyRestoreRoutes.LEASES + query, KeyRestoreRoutes.LeaseTtls.class, timeout))
+                .ttlSeconds();
+    }
+
+    KeyRestoreRoutes.Skipped write(List<KeyWrite> writes) throws InterruptedException {
+        byte[] body = Json.write(new KeyRestoreRoutes.Writes(writes)).getBytes(StandardCharsets.UTF_8);
+        AdminResponse.Sender sender = new AdminResponse.Sender() {
+            @Override
+            public long length() {
+                return body.length;
+            }
+
+            @Override
+            public void send(OutputStream out) throws IOException {
+                out.write(body);
+            }
+        };
+        return Json.read(
+                withRetries(() -> node.upload("POST", KeyRestoreRoutes.KEYS, sender, timeout)),
+                KeyRestoreRoutes.Skipped.class);
+    }
+
+    private static <T> T withRetries(Supplier<T> call) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+        while (true) {
+            try {
+                return call.get();
+            } catch (AgentException e) {
+                if (!TRANSIENT.contains(e.code()) || System.nanoTime() - deadlineNanos > 0) {
+                    throw e;
+                }
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            }
+        }
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The temporary cluster and workload of {@code node-agent demo}. Its processes and files last only as long as the
- * command.
- */
-@NullMarked
-package io.quorlite.agent.demo;
-
-import org.jspecify.annotations.NullMarked;

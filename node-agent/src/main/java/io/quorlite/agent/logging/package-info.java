@@ -1,5 +1,0 @@
-/** The node's log: its configuration, its text and JSON layouts, and the rotation of its file. */
-@NullMarked
-package io.quorlite.agent.logging;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,48 @@
+package io.quorlite.agent.observe.activity;
+
+import io.quorlite.counts.Durations;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Counts the fsyncs of the last sampling steps from readings of their latency histogram. Not thread-safe. */
+final class FsyncWindow {
+    /** A bucket bound of the histogram. */
+    static final int SLOW_MILLIS = 128;
+
+    private final Deque<Count> steps = new ArrayDeque<>();
+    private Count last = new Count(0, 0);
+
+    private record Count(long total, long slow) {}
+
+    /** Adds one step's reading, and returns the counts of the window that ends with it. */
+    Fsyncs add(Durations histogram) {
+        Count now = read(histogram);
+        boolean restarted = now.total() < last.total() || now.slow() < last.slow(); // the log was reopened
+        steps.addLast(restarted ? now : new Count(now.total() - last.total(), now.slow() - last.slow()));
+        last = now;
+        if (steps.size() > ActivityLog.SAMPLES_MAX) {
+            steps.removeFirst();
+        }
+        return new Fsyncs(
+                steps.size() * ActivityLog.STEP_MILLIS / 1_000,
+                (int) steps.stream().mapToLong(Count::total).sum(),
+                (int) steps.stream().mapToLong(Count::slow).sum(),
+                SLOW_MILLIS);
+    }
+
+    private static Count read(Durations histogram) {
+        List<Long> bounds = histogram.boundsNanos();
+        long total = 0;
+        long slow = 0;
+        for (int bucket = 0; bucket <= bounds.size(); bucket++) {
+            long count = histogram.count(bucket);
+            total += count;
+            if (bucket > 0 && bounds.get(bucket - 1) >= TimeUnit.MILLISECONDS.toNanos(SLOW_MILLIS)) {
+                slow += count;
+            }
+        }
+        return new Count(total, slow);
+    }
+}

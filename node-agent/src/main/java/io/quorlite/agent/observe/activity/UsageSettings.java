@@ -1,0 +1,31 @@
+package io.quorlite.agent.observe.activity;
+
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.etcd.internal.usage.RequestUsage;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The settings of the usage counters and the slow request log.
+ *
+ * @param slowThreshold zero if the log is off
+ */
+public record UsageSettings(boolean counting, Duration slowThreshold) {
+    public static final List<SettingKey> KEYS = List.of(SettingKey.USAGE_COUNTERS, SettingKey.SLOW_REQUEST_THRESHOLD);
+
+    /**
+     * Reads the settings.
+     *
+     * @throws io.quorlite.agent.support.error.AgentException if a setting is invalid
+     */
+    public static UsageSettings of(Configuration configuration) {
+        return new UsageSettings(
+                configuration.choice(SettingKey.USAGE_COUNTERS, "on", "off").equals("on"),
+                configuration.duration(SettingKey.SLOW_REQUEST_THRESHOLD));
+    }
+
+    public void applyTo(RequestUsage usage) {
+        usage.configure(counting, slowThreshold);
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorlite.agent.observe.inspection;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Redacts anything that looks like a secret from the text files of a support bundle. Those files should contain no
+ * secrets; this class guards against text that other software wrote to a log, such as a full command line. Also
+ * removes the keys, user names and SQL that the slow request log and the warnings about a full store contain.
+ */
+final class Redaction {
+    private static final String REDACTED = "[redacted]";
+
+    /** Matches a private key in PEM format, even if its END line is missing. */
+    private static final Pattern KEY = Pattern.compile(
+            "-----BEGIN [A-Z ]*PRIVATE KEY-----[A-Za-z0-9+/=\\s\\\\]*(-----END [A-Z ]*PRIVATE KEY-----)?");
+    /**
+     * Matches a join token in its compact form, which starts with {@code nat1_}. {@code PLAIN_TOKEN} matches the other
+     * form, {@code host:port/id.secret/sha256:…}, of which only the secret is redacted.
+     */
+    private static final Pattern TOKEN = Pattern.compile("nat1_[A-Za-z0-9_-]+");
+
+    private static final Pattern PLAIN_TOKEN = Pattern.compile("(/[A-Za-z0-9]+\\.)[A-Za-z0-9_-]+(/sha256:)");
+    /** A password in a URL: {@code https://name:password@host}. */
+    private static final Pattern IN_ADDRESS = Pattern.compile("(://[^\\s/@:]*:)[^\\s/@]+@");
+
+    private static final String NAMES = "(?:password|passphrase|passwd|secret|credentials?|authorization"
+            + "|(?:access|secret)[_-]?key(?:[_-]?id)?|(?:session|security)[_-]?token)";
+    /**
+     * A named secret such as {@code password=…}, {@code "secret": "…"} or {@code Authorization: Bearer …}, also if it
+     * is escaped inside a JSON string.
+     */
+    private static final Pattern NAMED = Pattern.compile("(?i)(" + NAMES + "\\\\*[\"']?\\s*[=:]\\s*)"
+            + "(\"[^\"]*\"|\\\\+\"[^\"]*\"|'[^']*'|(?:(?:Bearer|Basic)\\s+)?[^\\s,;}]+)");
+    /** A secret in a command-line option, such as {@code --password …}. */
+    private static final Pattern OPTION = Pattern.compile("(?i)(--[a-z-]*" + NAMES + "\\s+)[^\\s-]\\S*");
+
+    /** A line of the slow request log, as text or as JSON, in which everything from the user on comes from a client. */
+    private static final Pattern SLOW_REQUEST = Pattern.compile("(\"message\":\")?(slow request method=.*? user=).*");
+    /** The list in a warning about a full store. Each prefix has no spaces, and is followed by its size. */
+    private static final Pattern PREFIXES =
+            Pattern.compile("(?:(?<=Largest prefixes: )|\\G(?<=\\), ))\\S+( \\([^)]*\\)(?:, )?)");
+
+    private Redaction() {}
+
+    static String of(String text) {
+        String redacted = SLOW_REQUEST
+                .matcher(text)
+                .replaceAll(found -> found.group(1) == null ? "$2" + REDACTED : "$1$2" + REDACTED + "\"}");
+        redacted = PREFIXES.matcher(redacted).replaceAll(REDACTED + "$1");
+        redacted = KEY.matcher(redacted).replaceAll(REDACTED);
+        redacted = TOKEN.matcher(redacted).replaceAll(REDACTED);
+        redacted = PLAIN_TOKEN.matcher(redacted).replaceAll("$1" + REDACTED + "$2");
+        redacted = IN_ADDRESS.matcher(redacted).replaceAll("$1" + REDACTED + "@");
+        redacted = OPTION.matcher(redacted).replaceAll("$1" + REDACTED);
+        return NAMED.matcher(redacted)
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        found.group(1) + (found.group(2).startsWith("\"") ? '"' + REDACTED + '"' : REDACTED)));
+    }
+}

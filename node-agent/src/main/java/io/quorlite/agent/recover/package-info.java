@@ -1,5 +1,0 @@
-/** Recovery after a permanent loss of quorum: choosing the replica from which to rebuild the cluster. */
-@NullMarked
-package io.quorlite.agent.recover;
-
-import org.jspecify.annotations.NullMarked;

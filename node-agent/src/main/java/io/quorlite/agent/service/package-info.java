@@ -1,5 +1,0 @@
-/** Runs the node as a system service under systemd or OpenRC. */
-@NullMarked
-package io.quorlite.agent.service;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,252 @@
+package io.quorlite.agent.sql.databases;
+
+import io.quorlite.agent.sql.databases.Transfer.Progress;
+import io.quorlite.agent.sql.shell.SqlErrors;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.internal.sql.session.ImportStatements;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster database into which {@code sql import} writes. Statements are retried after connection errors and
+ * rollbacks. If an attempt's outcome was unknown and the retry fails with an error such as "already exists", the
+ * earlier attempt must have committed, because no other client writes to this database. Not thread-safe.
+ */
+final class ImportTarget implements AutoCloseable {
+    /** How long statements are retried, for example while the cluster has no leader. */
+    private static final long RETRY_TIMEOUT_SECONDS = 60;
+
+    private static final long PAUSE_MILLIS = 200;
+    private static final String OUTCOME_UNKNOWN = "08007";
+
+    /** The SQLStates with which a node of 0.2 (a syntax error) and a cluster that is not finalized (a refusal) reject an upload. */
+    private static final Set<String> NO_UPLOAD = Set.of("42000", "0A500");
+
+    /** Fits into a gRPC message even if the node has the lowest {@code requests.maxBytes}. */
+    private static final int CHUNK_BYTES = 512 << 10;
+
+    /** The number of times that an interrupted upload restarts the retry timeout. A single attempt can take longer than that timeout. */
+    private static final int TIMEOUT_RESTARTS_MAX = 10;
+
+    private final DataSource database;
+    private @Nullable Connection connection;
+    private boolean progressed; // whether the current attempt has uploaded a chunk
+
+    ImportTarget(DataSource database) {
+        this.database = database;
+    }
+
+    /** An atomic operation on the database. */
+    private interface Step {
+        void run(Connection connection) throws SQLException;
+    }
+
+    /**
+     * Executes a statement, retrying after transient errors. The statement must be idempotent, or be a CREATE, whose
+     * "already exists" error on a retry shows that an earlier attempt committed.
+     */
+    void execute(String sql) throws SQLException {
+        run(sql, "already exists");
+    }
+
+    /**
+     * Executes a script that moves rows out of staging tables and then drops those tables, retrying after transient
+     * errors. A "no such table" error on a retry shows that an earlier attempt committed.
+     */
+    void executeAndDropSources(String sql) throws SQLException {
+        run(sql, "no such table");
+    }
+
+    private void run(String sql, String alreadyCommitted) throws SQLException {
+        withRetries(
+                target -> {
+                    try (Statement statement = target.createStatement()) {
+                        statement.execute(sql);
+                    }
+                },
+                failure -> String.valueOf(failure.getMessage()).contains(alreadyCommitted));
+    }
+
+    /**
+     * Inserts a batch of rows, retrying after transient errors. Each row must have a unique key, so that a constraint
+     * violation on a retry shows that an earlier attempt committed.
+     */
+    void insert(String sql, List<@Nullable Object[]> rows) throws SQLException {
+        withRetries(
+                target -> {
+                    try (PreparedStatement insert = target.prepareStatement(sql)) {
+                        for (@Nullable Object[] row : rows) {
+                            for (int i = 0; i < row.length; i++) {
+                                insert.setObject(i + 1, row[i]);
+                            }
+                            insert.addBatch();
+                        }
+                        insert.executeBatch();
+                    }
+                },
+                failure -> String.valueOf(failure.getSQLState()).startsWith("23"));
+    }
+
+    /** Returns whether the cluster can import a file by pages. */
+    boolean acceptsPages() throws SQLException {
+        try {
+            withRetries(target -> append(target, 0, new byte[0]), failure -> false);
+            return true;
+        } catch (SQLException e) {
+            if (NO_UPLOAD.contains(String.valueOf(e.getSQLState()))) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Replaces the empty database with a file, atomically. After a transient error the upload restarts from the first
+     * byte, because a new leader has none of the earlier chunks.
+     */
+    void upload(Path file, Progress progress) throws SQLException, IOException {
+        long total = Files.size(file);
+        withRetries(
+                target -> {
+                    // Skips a needless upload if the last attempt has committed. If that attempt commits only later,
+                    // the
+                    // leader rejects this one with the same message.
+                    if (text("SELECT name FROM sqlite_schema LIMIT 1") != null) {
+                        throw new SQLException("cannot import into a database that is not empty");
+                    }
+                    send(target, file, total, progress);
+                    try (PreparedStatement finish = target.prepareStatement(ImportStatements.FINISH)) {
+                        finish.setLong(1, total);
+                        finish.execute();
+                    }
+                },
+                failure -> String.valueOf(failure.getMessage()).contains("database that is not empty"));
+    }
+
+    /** Replaces the database with a file, atomically, whatever the database contains. Retries like {@link #upload}. */
+    void replace(Path file, Progress progress) throws SQLException, IOException {
+        long total = Files.size(file);
+        withRetries(
+                target -> {
+                    send(target, file, total, progress);
+                    try (PreparedStatement replace = target.prepareStatement(ImportStatements.REPLACE)) {
+                        replace.setLong(1, total);
+                        replace.execute();
+                    }
+                },
+                failure -> false);
+    }
+
+    private void send(Connection target, Path file, long total, Progress progress) throws SQLException {
+        try (InputStream in = Files.newInputStream(file)) {
+            long sent = 0;
+            for (byte[] chunk = in.readNBytes(CHUNK_BYTES); chunk.length > 0; chunk = in.readNBytes(CHUNK_BYTES)) {
+                append(target, sent, chunk);
+                progressed = true;
+                sent += chunk.length;
+                progress.uploaded(sent, total);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+    }
+
+    private static void append(Connection target, long offset, byte[] chunk) throws SQLException {
+        try (PreparedStatement append = target.prepareStatement(ImportStatements.APPEND)) {
+            append.setLong(1, offset);
+            append.setBytes(2, chunk);
+            append.execute();
+        }
+    }
+
+    private interface ErrorMatcher {
+        boolean matches(SQLException failure);
+    }
+
+    /**
+     * Runs a database operation, retrying after connection errors and rollbacks for up to 60 seconds.
+     *
+     * @param alreadyCommitted recognizes the error that the operation raises if an earlier attempt has already committed
+     */
+    private void withRetries(Step step, ErrorMatcher alreadyCommitted) throws SQLException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);
+        boolean outcomeUnknown = false;
+        int restarts = 0;
+        while (true) {
+            progressed = false;
+            try {
+                step.run(connection());
+                return;
+            } catch (SQLException e) {
+                if (outcomeUnknown && alreadyCommitted.matches(e)) {
+                    return;
+                }
+                if (progressed && restarts++ < TIMEOUT_RESTARTS_MAX) {
+                    end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);
+                }
+                String state = String.valueOf(e.getSQLState());
+                if (!state.startsWith("08") && !state.startsWith("40") || System.nanoTime() > end) {
+                    throw e;
+                }
+                outcomeUnknown |= state.equals(OUTCOME_UNKNOWN);
+                if (state.startsWith("08")) {
+                    close();
+                }
+                pause();
+            }
+        }
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AgentException(ExitCode.INTERRUPTED, "interrupted");
+        }
+    }
+
+    Connection connection() throws SQLException {
+        Connection open = connection;
+        if (open == null || open.isClosed()) {
+            open = database.getConnection();
+            connection = open;
+        }
+        return open;
+    }
+
+    /** Runs a query and returns the first column of the first row, or null if there is no row. */
+    @Nullable String text(String sql) throws SQLException {
+        try (Statement statement = connection().createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? row.getString(1) : null;
+        }
+    }
+
+    @Override
+    public void close() {
+        Connection open = connection;
+        connection = null;
+        if (open != null) {
+            try {
+                open.close();
+            } catch (SQLException e) {
+                throw SqlErrors.of(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorlite.agent.sql.databases;
+
+import io.quorlite.agent.sql.shell.Names;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table in the SQLite file that {@code sql import} reads.
+ *
+ * @param sql the table's CREATE statement
+ * @param columns the writable columns; generated columns are excluded
+ * @param rowid the name by which SQL can select the implicit rowid, such as {@code _rowid_}; null if the table has no
+ *     rowid or an INTEGER PRIMARY KEY column is its alias
+ * @param key the columns that identify a row and define the read order
+ * @param references the tables that this table's foreign keys reference
+ * @param virtual whether this is a virtual table
+ * @param index whether this is an external-content or contentless full-text table, which stores no rows
+ * @param contentless whether this is a full-text table whose text is stored nowhere, so that it cannot be rebuilt
+ */
+record SourceTable(
+        String name,
+        String sql,
+        List<String> columns,
+        @Nullable String rowid,
+        List<String> key,
+        List<String> references,
+        boolean virtual,
+        boolean index,
+        boolean contentless) {
+    /**
+     * Returns the names of the columns that the import copies, in order, starting with the implicit rowid if there is
+     * one.
+     */
+    List<String> values() {
+        return rowid == null
+                ? columns
+                : Stream.concat(Stream.of(rowid), columns.stream()).toList();
+    }
+
+    /** Returns a query for all rows, in an order that does not depend on physical storage. */
+    String select() {
+        String order = key.stream().map(this::quoted).collect(Collectors.joining(", "));
+        return "SELECT " + list() + " FROM " + Names.quoted(name) + " ORDER BY " + order;
+    }
+
+    private String list() {
+        return values().stream().map(this::quoted).collect(Collectors.joining(", "));
+    }
+
+    /**
+     * Quotes a column name. The implicit rowid stays unquoted, because SQLite might read a quoted name that is not a
+     * column as a string literal.
+     */
+    private String quoted(String value) {
+        return value.equals(rowid) ? value : Names.quoted(value);
+    }
+
+    /** Returns the start of an INSERT statement, up to and including the column list. */
+    String insert() {
+        return "INSERT INTO " + Names.quoted(name) + " (" + list() + ") ";
+    }
+
+    String insertRow() {
+        return insert() + "VALUES ("
+                + Stream.generate(() -> "?").limit(values().size()).collect(Collectors.joining(", ")) + ")";
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorlite.agent.sql.databases;
+
+import io.quorlite.agent.sql.databases.Transfer.Progress;
+import io.quorlite.agent.sql.shell.Names;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Verifies, value by value, that a table in the target database equals the table in the source file. */
+final class TableComparison {
+    private static final int FETCH_ROWS = 2_000;
+    private static final int PROGRESS_ROWS = 10_000;
+
+    private final SqliteFile source;
+    private final ImportTarget target;
+    private final Progress progress;
+
+    TableComparison(SqliteFile source, ImportTarget target, Progress progress) {
+        this.source = source;
+        this.target = target;
+        this.progress = progress;
+    }
+
+    /**
+     * Compares one table.
+     *
+     * @throws AgentException if the tables differ, naming the first differing row
+     */
+    void compare(SourceTable table) throws SQLException {
+        long count = 0;
+        try (Statement ours = source.connection().createStatement();
+                Statement theirs = target.connection().createStatement()) {
+            theirs.setFetchSize(FETCH_ROWS);
+            try (ResultSet wanted = ours.executeQuery(table.select());
+                    ResultSet found = theirs.executeQuery(table.select())) {
+                while (true) {
+                    boolean more = wanted.next();
+                    count++;
+                    if (more != found.next() || more && !Rows.areEqual(Rows.read(wanted), Rows.read(found))) {
+                        throw differs(table, "at row " + count);
+                    }
+                    if (!more) {
+                        break;
+                    }
+                    if (count % PROGRESS_ROWS == 0) {
+                        progress.compared(table.name(), count);
+                    }
+                }
+            }
+        }
+        String length = lengthOf(table);
+        // In a UTF-16 file the same text has another length.
+        if (source.isUtf8() && !Objects.equals(source.text(length), target.text(length))) {
+            throw differs(table, "in TEXT values that are not valid UTF-8");
+        }
+        progress.compared(table.name(), count - 1);
+    }
+
+    /**
+     * Returns a query for the total byte length of each column. JDBC decodes invalid UTF-8 to replacement characters,
+     * so an import that changed such text would pass the row comparison, but not a comparison of these lengths.
+     */
+    private static String lengthOf(SourceTable table) {
+        return "SELECT "
+                + table.columns().stream()
+                        .map(column -> "coalesce(sum(octet_length(" + Names.quoted(column) + ")), 0)")
+                        .collect(Collectors.joining(" || ',' || "))
+                + " FROM " + Names.quoted(table.name());
+    }
+
+    private static AgentException differs(SourceTable table, String where) {
+        return new AgentException(
+                ExitCode.CORRUPTION,
+                "DIFFERENT",
+                "Verification failed: table " + table.name() + " differs from the source file " + where + ".",
+                "Check whether another client is writing to the database.");
+    }
+}

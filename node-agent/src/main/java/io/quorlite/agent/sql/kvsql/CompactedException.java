@@ -1,0 +1,10 @@
+package io.quorlite.agent.sql.kvsql;
+
+/** Signals that the requested revision has been compacted. */
+public final class CompactedException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    CompactedException(String message) {
+        super(message);
+    }
+}

@@ -1,0 +1,216 @@
+package io.quorlite.agent.sql.shell;
+
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQL shell's {@code .import} command: imports a CSV file into a table atomically. By default, the first row names
+ * the columns. Cells are imported as text without conversion, so values such as "007", "1,50" and "01/02/2024" stay as
+ * they are.
+ */
+final class CsvImport {
+    /** The maximum number of rows per JDBC batch. */
+    private static final int BATCH_ROWS = 1_000;
+
+    private static final int BATCH_CHARS = 128 << 10;
+
+    private final Connection connection;
+    private final long transactionBytesMax;
+    private final Catalog catalog;
+    private final Transactions transactions;
+    private final AtomicBoolean cancelled = new AtomicBoolean();
+
+    /**
+     * Creates the importer.
+     *
+     * @param transactionBytesMax the size in bytes of the largest file to import in one transaction; a larger file is
+     *     first loaded into a staging table, in many transactions
+     */
+    CsvImport(Connection connection, long transactionBytesMax) {
+        this.connection = connection;
+        this.transactionBytesMax = transactionBytesMax;
+        this.catalog = new Catalog(connection);
+        this.transactions = new Transactions(connection);
+    }
+
+    /** Runs the import and returns a summary for the user. */
+    String run(List<String> arguments) throws SQLException, IOException {
+        cancelled.set(false); // ignore a cancellation that arrived before this import started
+        ImportOptions options = ImportOptions.parse(arguments);
+        List<String> stored = catalog.columns(options.schema(), options.table(), false);
+        List<String> all = catalog.columns(options.schema(), options.table(), true);
+        try (TextLines lines = options.file().open()) {
+            CsvContent content = new CsvContent(lines, options, stored, all);
+            boolean large = options.file().sizeBytes() > transactionBytesMax;
+            if (stored.isEmpty()) {
+                intoNewTable(content, options, large);
+            } else if (large) {
+                appendLarge(content, options);
+            } else {
+                appendSmall(content, options, stored, all);
+            }
+            return content.summary();
+        }
+    }
+
+    /** Cancels the running import. May be called from any thread. */
+    void cancel() {
+        cancelled.set(true);
+    }
+
+    private void intoNewTable(CsvContent content, ImportOptions options, boolean large)
+            throws SQLException, IOException {
+        String table = large ? stagingTable(options) : options.qualified(options.table());
+        Transactions.Work load = () -> {
+            transactions.execute("CREATE TABLE " + table + " ("
+                    + content.columns().stream()
+                            .map(name -> Names.quoted(name) + " TEXT")
+                            .collect(Collectors.joining(", "))
+                    + ")");
+            copy(content, table, false, options);
+        };
+        if (!large) {
+            transactions.atomically(load);
+            return;
+        }
+        withStagingTable(table, () -> {
+            load.run();
+            transactions.atomically(() -> {
+                requireOwn(table, content, options);
+                transactions.execute("ALTER TABLE " + table + " RENAME TO " + Names.quoted(options.table()));
+            });
+        });
+    }
+
+    private void appendLarge(CsvContent content, ImportOptions options) throws SQLException, IOException {
+        StagedRows rows = new StagedRows(transactions, options, stagingTable(options), content.columns());
+        withStagingTable(rows.staging(), () -> {
+            stage(content, rows);
+            append(content, rows, () -> requireOwn(rows.staging(), content, options), () -> requireActive(options));
+        });
+    }
+
+    /** Appends in one transaction. The staging table is never committed, so it cannot disturb another import. */
+    private void appendSmall(CsvContent content, ImportOptions options, List<String> stored, List<String> all)
+            throws SQLException, IOException {
+        String staging = options.qualified("append to " + options.table());
+        StagedRows rows = new StagedRows(transactions, options, staging, content.columns());
+        append(content, rows, () -> stage(content, rows), () -> {
+            try (TextLines lines = options.file().open()) {
+                stage(new CsvContent(lines, options, stored, all), rows);
+            }
+        });
+    }
+
+    /**
+     * Appends the staged rows to the table, and drops the staging table.
+     *
+     * @param prepare runs first, in the same transaction
+     * @param prepareRetry runs before each attempt to find the line that has caused an error
+     */
+    private void append(CsvContent content, StagedRows rows, Transactions.Work prepare, Transactions.Work prepareRetry)
+            throws SQLException, IOException {
+        try {
+            transactions.atomically(() -> {
+                prepare.run();
+                rows.append(content.lastLine());
+                requireActive(rows.options());
+                transactions.execute("DROP TABLE " + rows.staging());
+            });
+        } catch (SQLException e) {
+            OptionalLong line = rows.lineOf(e, content.lastLine(), prepareRetry);
+            if (line.isEmpty()) {
+                throw e;
+            }
+            AgentException error = SqlErrors.of(e);
+            throw new AgentException(
+                    error.exitCode(),
+                    error.code(),
+                    "Line " + line.getAsLong() + " of " + rows.options().file().path() + ": " + error.getMessage(),
+                    "No row was imported.");
+        }
+    }
+
+    private static String stagingTable(ImportOptions options) {
+        return options.qualified("import into " + options.table());
+    }
+
+    /** Runs {@code work}, which creates the staging table and must drop or rename it if it succeeds. */
+    private void withStagingTable(String staging, Transactions.Work work) throws SQLException, IOException {
+        // an import that was killed may have left its staging table behind
+        transactions.execute("DROP TABLE IF EXISTS " + staging);
+        boolean done = false;
+        try {
+            work.run();
+            done = true;
+        } finally {
+            if (!done) {
+                transactions.cleanUp("DROP TABLE IF EXISTS " + staging);
+            }
+        }
+    }
+
+    /** Throws if another import has replaced the staging table, which it cannot tell from that of a killed import. */
+    private void requireOwn(String staging, CsvContent content, ImportOptions options) throws SQLException {
+        if (Long.parseLong(catalog.texts("SELECT count(*) FROM " + staging).get(0)) != content.count()) {
+            throw new AgentException(
+                    ExitCode.OVERTAKEN,
+                    "Another .import into " + options.table() + " ran at the same time, so no row of "
+                            + options.file().path() + " was imported; retry after it has finished.");
+        }
+    }
+
+    private void stage(CsvContent content, StagedRows rows) throws SQLException, IOException {
+        rows.create();
+        copy(content, rows.staging(), true, rows.options());
+    }
+
+    /** Inserts all rows into a table that has exactly their columns, preceded by the line number if requested. */
+    private void copy(CsvContent content, String table, boolean withLine, ImportOptions options)
+            throws SQLException, IOException {
+        int width = content.columns().size() + (withLine ? 1 : 0);
+        String sql = "INSERT INTO " + table + " VALUES (" + String.join(", ", Collections.nCopies(width, "?")) + ")";
+        int rows = 0;
+        int chars = 0;
+        try (PreparedStatement insert = connection.prepareStatement(sql)) {
+            List<@Nullable String> values;
+            while ((values = content.next()) != null) {
+                int parameter = 1;
+                if (withLine) {
+                    insert.setLong(parameter++, content.lastLine());
+                }
+                for (String value : values) {
+                    insert.setString(parameter++, value);
+                    chars += value == null ? 0 : value.length();
+                }
+                insert.addBatch();
+                if (++rows >= BATCH_ROWS || chars >= BATCH_CHARS) {
+                    insert.executeBatch();
+                    requireActive(options);
+                    rows = 0;
+                    chars = 0;
+                }
+            }
+            insert.executeBatch();
+        }
+        requireActive(options);
+    }
+
+    private void requireActive(ImportOptions options) {
+        if (cancelled.get()) {
+            throw new AgentException(
+                    ExitCode.INTERRUPTED,
+                    "Interrupted: no row of " + options.file().path() + " was imported.");
+        }
+    }
+}

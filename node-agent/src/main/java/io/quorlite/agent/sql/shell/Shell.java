@@ -1,0 +1,282 @@
+package io.quorlite.agent.sql.shell;
+
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs SQL statements and dot commands from a script or an interactive prompt. Not thread-safe, except for
+ * {@link #cancel}.
+ */
+public final class Shell {
+    private static final Pattern BARE_COMMANDS =
+            Pattern.compile("\\s*(quit|exit|help)\\s*;?\\s*", Pattern.CASE_INSENSITIVE);
+
+    private static final int READ_DEPTH_MAX = 25;
+
+    private final Database database;
+    private final StatementRunner runner;
+    private final DotCommands commands;
+    private final PrintWriter out;
+    private final SqlCompleter completer;
+    private final BooleanSupplier outputClosed;
+    private StatementReader reader = new StatementReader();
+    private boolean oneLine;
+    private @Nullable Path file; // the script that .read is running
+    private int readDepth;
+    private volatile boolean cancelled;
+
+    /**
+     * Creates an SQL shell.
+     *
+     * @param outputClosed returns true if {@code out} is a pipe that its reader has closed; the shell then stops printing
+     *     rows
+     */
+    public Shell(Database database, PrintWriter out, ShellSettings settings, BooleanSupplier outputClosed) {
+        this.database = database;
+        this.runner = new StatementRunner(database, out, outputClosed);
+        this.commands = new DotCommands(
+                database,
+                settings,
+                List.of(
+                        new DotCommand(
+                                "dump",
+                                "[TABLE...]",
+                                "prints the database or some tables as an SQL script",
+                                this::dump),
+                        new DotCommand("read", "FILE", "runs the statements and commands in a file", this::read)));
+        this.outputClosed = outputClosed;
+        this.out = out;
+        this.completer = new SqlCompleter(new Catalog(database.connection()), commands.names());
+    }
+
+    SqlCompleter completer() {
+        return completer;
+    }
+
+    /**
+     * Runs the script on standard input until its end or {@code .quit}. Each statement runs as soon as its last line
+     * has arrived.
+     *
+     * @throws AgentException at the first failure, with its line number; later statements are not run
+     */
+    public void run(InputStream script) throws IOException {
+        run(new TextLines(script, "standard input"));
+    }
+
+    /**
+     * Runs the SQL statements and dot commands in {@code text}, the value of the {@code -c} option. Stops at the first
+     * failure.
+     */
+    public void run(String text) throws IOException {
+        oneLine = !text.strip().contains("\n");
+        // the byte order mark rules out any other encoding
+        run(new TextLines(new ByteArrayInputStream(('\ufeff' + text).getBytes(StandardCharsets.UTF_8)), "-c"));
+    }
+
+    private void run(TextLines lines) throws IOException {
+        int number = 0;
+        String line;
+        while (!commands.isQuitRequested() && (line = lines.next()) != null) {
+            number++;
+            if (cancelled) {
+                throw withLineNumber(
+                        number, new AgentException(ExitCode.USAGE, "CANCELLED", "The script was interrupted.", ""));
+            }
+            if (line.indexOf('\0') >= 0) { // SQLite would ignore the rest of the statement, such as its WHERE clause
+                throw withLineNumber(
+                        number, new AgentException(ExitCode.USAGE, "SQL cannot contain a zero byte; write char(0)"));
+            }
+            int lineBreak = line.endsWith("\r\n") ? 2 : line.endsWith("\n") || line.endsWith("\r") ? 1 : 0;
+            take(line.substring(0, line.length() - lineBreak), line.endsWith("\r"), number, false);
+        }
+        reader.end();
+        statements(false);
+    }
+
+    private String dump(List<String> patterns) throws SQLException {
+        boolean terminal = commands.settings().terminal();
+        SqlDump dump = new SqlDump(
+                database.connection(),
+                sql -> out.print((terminal ? CellText.visible(sql, true) : sql) + '\n'),
+                () -> cancelled || outputClosed.getAsBoolean());
+        try {
+            database.readConsistently(() -> dump.print(patterns));
+        } finally {
+            out.flush();
+        }
+        return "";
+    }
+
+    private String read(List<String> arguments) throws IOException {
+        if (arguments.size() != 1) {
+            throw new AgentException(ExitCode.USAGE, "Usage: .read FILE");
+        }
+        if (readDepth == READ_DEPTH_MAX) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    ".read is nested more than " + READ_DEPTH_MAX
+                            + " levels deep; check whether a script reads itself");
+        }
+        InputFile script = InputFile.named(arguments.get(0));
+        StatementReader outerReader = reader;
+        Path outerFile = file;
+        reader = new StatementReader();
+        file = script.path();
+        readDepth++;
+        try (TextLines lines = script.open()) {
+            run(lines);
+            return "";
+        } finally {
+            reader = outerReader;
+            file = outerFile;
+            readDepth--;
+        }
+    }
+
+    /** A source of interactive input. */
+    public interface Prompt {
+        /**
+         * Reads the user's next input at the prompt.
+         *
+         * @param unfinished whether the input continues an incomplete SQL statement
+         * @return one or more lines, or null at the end of input
+         */
+        @Nullable String read(boolean unfinished) throws IOException;
+
+        /** Returns the terminal width in columns, or 0 if it is unknown. */
+        int width();
+
+        void failed(AgentException failure);
+    }
+
+    /**
+     * Runs the interactive loop until the end of input or {@code .quit}. Failures are reported and do not end the loop.
+     */
+    public void runInteractive(Prompt prompt) throws IOException {
+        String typed;
+        while (!commands.isQuitRequested() && (typed = prompt.read(reader.isUnfinished())) != null) {
+            try {
+                cancelled = false;
+                commands.lineWidth(prompt.width());
+                requireIntact(typed);
+                for (String line : typed.split("\n", -1)) {
+                    take(line, false, 0, true);
+                }
+            } catch (RuntimeException failure) { // keep the session, and its temporary tables, on any error
+                reader.clear();
+                prompt.failed(ErrorTranslator.toAgentException(failure));
+            }
+        }
+    }
+
+    /** Throws if the input contains U+FFFD, with which the line editor replaces invalid bytes. */
+    private static void requireIntact(String typed) {
+        if (typed.indexOf('\ufffd') >= 0) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "ENCODING",
+                    "The input contains the replacement character U+FFFD, so it was not run.",
+                    "Set the terminal and the locale to the same encoding. For the character itself, write char(65533).");
+        }
+    }
+
+    /**
+     * Returns whether the line is {@code quit}, {@code exit} or {@code help} without a leading dot. The interactive
+     * shell accepts these forms because other SQL shells do.
+     */
+    static boolean isBareCommand(String line) {
+        return BARE_COMMANDS.matcher(line).matches();
+    }
+
+    /** Returns whether a line outside a statement is a dot command or, as in {@code sqlite3}, a {@code #} comment. */
+    static boolean isCommandOrComment(String line) {
+        String start = withoutIndentation(line);
+        return start.startsWith(".") || start.startsWith("#");
+    }
+
+    /** Strips leading whitespace, and the byte order mark of a script that was appended to another. */
+    private static String withoutIndentation(String line) {
+        return (line.startsWith("\ufeff") ? line.substring(1) : line).stripLeading();
+    }
+
+    private void take(String line, boolean carriageReturn, int number, boolean interactive) throws IOException {
+        if (!reader.isUnfinished() && (isCommandOrComment(line) || (interactive && isBareCommand(line)))) {
+            reader.add("", carriageReturn);
+            String typed = withoutIndentation(line);
+            if (!typed.startsWith("#")) {
+                command(typed.startsWith(".") ? typed : "." + typed, number);
+            }
+            return;
+        }
+        reader.add(line, carriageReturn);
+        statements(interactive);
+    }
+
+    private void command(String line, int number) throws IOException {
+        try {
+            String said = commands.run(line);
+            if (!said.isEmpty()) {
+                // escape control characters: table and column names may come from untrusted files
+                out.print(CellText.visible(said, true) + '\n');
+            }
+            out.flush();
+        } catch (SQLException | IOException | StorageException | AgentException e) {
+            throw withLineNumber(number, toAgentException(e));
+        }
+    }
+
+    private void statements(boolean interactive) throws IOException {
+        ShellStatement statement;
+        while ((statement = reader.next()) != null) {
+            try {
+                runner.run(statement, commands.settings(), interactive);
+            } catch (SQLException | IOException | StorageException | AgentException e) {
+                throw withLineNumber(interactive ? 0 : statement.line(), toAgentException(e));
+            }
+        }
+    }
+
+    private AgentException toAgentException(Exception failure) {
+        // if the database aborted the statement, SQLite's own error says only "interrupted"
+        AgentException reason = database.takeAbortReason();
+        if (reason != null) {
+            return reason;
+        }
+        return failure instanceof SQLException said ? SqlErrors.of(said) : ErrorTranslator.toAgentException(failure);
+    }
+
+    /**
+     * Returns the error with the script's line number prepended, and with control characters escaped for the terminal.
+     *
+     * @param line the line number, or 0 if it is unknown
+     */
+    private AgentException withLineNumber(int line, AgentException failure) {
+        String place =
+                file != null ? file + ", line " + line + ": " : line == 0 || oneLine ? "" : "line " + line + ": ";
+        return new AgentException( // the error text may contain table or column names from untrusted files
+                failure.exitCode(),
+                failure.code(),
+                CellText.visible(place + failure.getMessage(), true),
+                CellText.visible(failure.hint(), true));
+    }
+
+    /** Cancels the running statement or command, if there is one. */
+    public void cancel() throws SQLException {
+        cancelled = true;
+        commands.cancel();
+        runner.cancel();
+    }
+}

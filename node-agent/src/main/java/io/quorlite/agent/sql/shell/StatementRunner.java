@@ -1,0 +1,84 @@
+package io.quorlite.agent.sql.shell;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs statements and streams their results. Not thread-safe, except for {@link #cancel}. */
+final class StatementRunner {
+    /** The number of rows between checks for a closed output pipe. */
+    private static final int OUTPUT_CHECK_ROWS = 1_000;
+
+    private final Database database;
+    private final PrintWriter out;
+    private final BooleanSupplier outputClosed;
+    private final AtomicReference<@Nullable Statement> running = new AtomicReference<>();
+
+    /**
+     * Creates a runner that prints results to {@code out}.
+     *
+     * @param outputClosed returns true if {@code out} is a pipe that its reader has closed
+     */
+    StatementRunner(Database database, PrintWriter out, BooleanSupplier outputClosed) {
+        this.database = database;
+        this.out = out;
+        this.outputClosed = outputClosed;
+    }
+
+    /**
+     * Runs one SQL statement and prints its result rows.
+     *
+     * @param printRowCount whether to also print the number of returned or changed rows
+     */
+    void run(ShellStatement sql, ShellSettings settings, boolean printRowCount) throws SQLException, IOException {
+        database.prepare(sql.words());
+        try (Statement statement = database.connection().createStatement()) {
+            running.set(statement);
+            if (statement.execute(sql.text())) {
+                try (ResultSet rows = statement.getResultSet()) {
+                    long count = write(rows, settings.mode().writer(out, settings));
+                    if (printRowCount) {
+                        out.print(count == 1 ? "(1 row)\n" : "(" + count + " rows)\n");
+                    }
+                }
+            } else if (printRowCount && sql.sql().changesRows()) {
+                int count = statement.getUpdateCount();
+                out.print(count == 1 ? "(1 row changed)\n" : "(" + count + " rows changed)\n");
+            }
+        } finally {
+            running.set(null);
+            out.flush();
+        }
+    }
+
+    private long write(ResultSet rows, RowsWriter writer) throws SQLException {
+        writer.begin(Catalog.names(rows.getMetaData()));
+        @Nullable Object[] cells = new Object[rows.getMetaData().getColumnCount()];
+        long count = 0;
+        while (rows.next()) {
+            for (int i = 0; i < cells.length; i++) {
+                cells[i] = rows.getObject(i + 1);
+            }
+            writer.row(cells);
+            if (++count % OUTPUT_CHECK_ROWS == 0 && outputClosed.getAsBoolean()) {
+                return count;
+            }
+        }
+        writer.end();
+        return count;
+    }
+
+    /** Cancels the running statement, if there is one. */
+    void cancel() throws SQLException {
+        database.cancel();
+        Statement statement = running.get();
+        if (statement != null) {
+            statement.cancel();
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.quorlite.agent.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.agent.cli.CommandLines;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.backup.Passphrase;
+import io.quorlite.internal.backup.TestEncryption;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.Op;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class BackupPruneCommandTest {
+    @TempDir
+    Path folder;
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private int run(String... arguments) {
+        return CommandLines.execute(
+                Map.of(), parser -> parser.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)), arguments);
+    }
+
+    @Test
+    void keepsNewestIntactBackupAndPrunesManualOnesOnlyWithAll() throws Exception {
+        // the default backup directory of this data directory
+        Path backups = Files.createDirectory(folder.resolve("backups"));
+        String cluster = backups(backups);
+        Path damaged = backups.resolve("scheduled-" + cluster + "-20300104-000000.db");
+        byte[] content = Files.readAllBytes(damaged);
+        content[content.length / 2] ^= 1;
+        Files.write(damaged, content);
+        String prefix = "scheduled-" + cluster + "-2030010";
+
+        assertThat(run("backup", "prune", "--keep", "1", "--dry-run", "--data-dir", folder.toString()))
+                .isZero();
+        assertThat(out.toString()).contains("would delete 2 of 4 backups");
+        assertThat(names(backups)).hasSize(5);
+
+        assertThat(run("backup", "prune", "--keep", "1", "--data-dir", folder.toString()))
+                .isZero();
+        assertThat(names(backups)).containsExactly("by-hand.db", prefix + "3-000000.db", prefix + "4-000000.db");
+        assertThat(err.toString()).contains("skipped " + damaged + ": checksum mismatch");
+
+        assertThat(run("backup", "prune", "--keep", "1", "--all", backups.toString()))
+                .isZero();
+        assertThat(names(backups)).containsExactly(prefix + "3-000000.db", prefix + "4-000000.db");
+    }
+
+    @Test
+    void succeedsWithoutBackups() {
+        assertThat(run("backup", "prune", "--keep", "1", "--data-dir", folder.toString()))
+                .isZero();
+        assertThat(out.toString()).contains("deleted 0 of 0 backups");
+    }
+
+    /** Creates one manual and four scheduled backups, and returns the cluster ID prefix in their names. */
+    private String backups(Path directory) throws Exception {
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
+            store.checkLinearizable().get(30, TimeUnit.SECONDS);
+            String cluster = String.format(Locale.ROOT, "%016x", store.status().clusterId())
+                    .substring(0, 8);
+            store.backup(directory.resolve("by-hand.db"));
+            for (int day = 1; day <= 4; day++) {
+                store.put(Op.Put.of(Bytes.utf8("key"), Bytes.utf8("value " + day)))
+                        .get(30, TimeUnit.SECONDS);
+                store.backup(directory.resolve("scheduled-" + cluster + "-2030010" + day + "-000000.db"));
+            }
+            return cluster;
+        }
+    }
+
+    private static List<String> names(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void corruptEncryptedBackupDoesNotReplaceIntactOne() throws Exception {
+        Path plain = Files.createDirectory(folder.resolve("plain"));
+        Path encrypted = Files.createDirectory(folder.resolve("encrypted"));
+        Path passphrase = Files.writeString(folder.resolve("passphrase"), "correct horse battery staple\n");
+        String prefix = "scheduled-" + backups(plain) + "-2030010";
+        for (int day = 2; day <= 4; day++) {
+            TestEncryption.encrypt(
+                    plain.resolve(prefix + day + "-000000.db"),
+                    encrypted.resolve(day + ".enc"),
+                    Passphrase.in(passphrase));
+        }
+        byte[] content = Files.readAllBytes(encrypted.resolve("4.enc"));
+        content[content.length / 2] ^= 1;
+        Files.write(encrypted.resolve("4.enc"), content);
+
+        assertThat(run(
+                        "backup",
+                        "prune",
+                        "--keep",
+                        "1",
+                        "--all",
+                        encrypted.toString(),
+                        "--data-dir",
+                        folder.toString()))
+                .isEqualTo(2);
+        assertThat(names(encrypted)).hasSize(3);
+
+        assertThat(run(
+                        "backup",
+                        "prune",
+                        "--keep",
+                        "1",
+                        "--all",
+                        encrypted.toString(),
+                        "--passphrase-file",
+                        passphrase.toString()))
+                .isZero();
+        assertThat(names(encrypted)).containsExactly("3.enc", "4.enc");
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorlite.agent.data.backup.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.SettingKey;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class SharedSettingsTest {
+    private static final SettingKey TARGET = SettingKey.BACKUP_CONTINUOUS_TARGET;
+    private static final SettingKey RETENTION = SettingKey.BACKUP_CONTINUOUS_RETENTION;
+    private static final SettingKey PASSPHRASE = SettingKey.BACKUP_PASSPHRASE_FILE;
+
+    private final Map<String, SharedSettings> seen = new HashMap<>();
+    private SharedSettings cluster = SharedSettings.NONE;
+
+    private static Configuration config(Map<SettingKey, String> values) {
+        return Configuration.load(values, Map.of(), Path.of("/dev/null"));
+    }
+
+    /** Reports a node's configuration, and returns the configuration that the node then uses. */
+    private Configuration report(String node, Map<SettingKey, String> values, SettingKey... set) {
+        SharedSettings own = SharedSettings.ownOf(config(values), Path.of("/data"));
+        cluster = cluster.after(seen.put(node, own), own, Set.of(set));
+        return cluster.applyTo(config(values));
+    }
+
+    @Test
+    void joiningNodeGetsTheSettingsAndCannotShortenTheRetention() {
+        report("n1", Map.of(TARGET, "changes", RETENTION, "30d", PASSPHRASE, "/etc/p"));
+
+        Configuration joined = report("n2", Map.of());
+        assertThat(List.of(joined.text(TARGET), joined.text(RETENTION), joined.text(PASSPHRASE)))
+                .containsExactly("/data/changes", "30d", "/etc/p");
+        assertThat(report("n3", Map.of(TARGET, "/mnt/changes", RETENTION, "1d")).text(RETENTION))
+                .isEqualTo("30d");
+        assertThat(cluster.text(RETENTION)).isEqualTo("30d");
+    }
+
+    @Test
+    void upgradedNodesKeepTheirOwnPathsAndTheLongestRetentionWins() {
+        report("n1", Map.of(TARGET, "/mnt/a", PASSPHRASE, "/etc/p"));
+
+        Configuration second = report("n2", Map.of(TARGET, "/mnt/b", PASSPHRASE, "/etc/q", RETENTION, "90d"));
+        assertThat(List.of(second.text(TARGET), second.text(PASSPHRASE))).containsExactly("/mnt/b", "/etc/q");
+        assertThat(report("n1", Map.of(TARGET, "/mnt/a", PASSPHRASE, "/etc/p")).text(RETENTION))
+                .isEqualTo("90d");
+    }
+
+    @Test
+    void changeOnAnyNodeReachesNodesWithOlderValuesAndSurvivesTheirRestart() {
+        Map<SettingKey, String> first = Map.of(TARGET, "s3://bucket/old", RETENTION, "30d");
+        report("n1", first);
+        report("n2", Map.of());
+
+        report("n2", Map.of(TARGET, "s3://bucket/new"), RETENTION);
+        Configuration restarted = report("n1", first);
+        assertThat(List.of(restarted.text(TARGET), restarted.text(RETENTION))).containsExactly("s3://bucket/new", "7d");
+
+        report("n1", Map.of(RETENTION, "30d"));
+        assertThat(cluster.text(TARGET)).as("after a stale value was removed").isEqualTo("s3://bucket/new");
+        assertThat(report("n3", Map.of(), TARGET).text(TARGET)).isEmpty();
+        assertThat(report("n2", Map.of(TARGET, "s3://bucket/new")).text(TARGET)).isEmpty();
+    }
+
+    @Test
+    void pathThatIsCorrectedOnAJoinedNodeStaysThereAndPasswordsAreNeverShared() {
+        report(
+                "n1",
+                Map.of(
+                        TARGET,
+                        "s3://bucket/a",
+                        PASSPHRASE,
+                        "/etc/p",
+                        SettingKey.BACKUP_S3_PROXY,
+                        "http://user:secret@proxy:3128"));
+        report("n2", Map.of());
+
+        assertThat(report("n2", Map.of(PASSPHRASE, "/srv/p"), PASSPHRASE).text(PASSPHRASE))
+                .isEqualTo("/srv/p");
+        assertThat(cluster.text(PASSPHRASE)).isEqualTo("/etc/p");
+        assertThat(cluster + " " + seen).doesNotContain("secret");
+    }
+}

@@ -1,0 +1,25 @@
+package io.quorlite.agent.observe.inspection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class RedactionTest {
+    private static final String SLOW = "slow request method=Put millis=900 address=10.0.0.7 user=";
+
+    @Test
+    void removesUsersKeysAndSqlFromSlowRequests() {
+        assertThat(Redaction.of("WARN " + SLOW + "ann range=/a user=b\nINFO next"))
+                .isEqualTo("WARN " + SLOW + "[redacted]\nINFO next");
+        assertThat(Redaction.of("{\"message\":\"" + SLOW + "ann range=/a\\\"$1\",\"range\":\"/a\"}\n"))
+                .isEqualTo("{\"message\":\"" + SLOW + "[redacted]\"}\n");
+    }
+
+    @Test
+    void removesPrefixesFromWarnings() {
+        assertThat(Redaction.of(
+                        "Largest prefixes: /a(/ (4 MB), /b),/ (1 keys, 2 versions), (none) (1 kB). See (x), y (z)"))
+                .isEqualTo("Largest prefixes: [redacted] (4 MB), [redacted] (1 keys, 2 versions), [redacted] (1 kB)."
+                        + " See (x), y (z)");
+    }
+}

@@ -1,0 +1,446 @@
+package io.quorlite.agent.sql.databases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorlite.agent.sql.databases.Transfer.Progress;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.internal.sql.session.ImportStatements;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.sqlite.Function;
+
+/** Tests importing SQLite files, with all kinds of schema objects, into a replicated database. */
+@Timeout(120)
+class TransferTest {
+    private static final String SHOP = """
+        CREATE TABLE customer(id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT NOT NULL, born REAL, boss REFERENCES customer(id));
+        CREATE TABLE product(sku TEXT PRIMARY KEY, price INTEGER CHECK (price >= 0), twice AS (price * 2)) WITHOUT ROWID;
+        CREATE TABLE "order line"(customer REFERENCES customer(id), sku REFERENCES product, rowid DEFAULT 5, any);
+        CREATE UNIQUE INDEX by_name ON customer(lower(name));
+        CREATE TRIGGER shout AFTER INSERT ON customer BEGIN UPDATE customer SET name = name || '!' WHERE id = new.id; END;
+        CREATE VIEW totals AS SELECT customer, count(*) AS n FROM "order line" GROUP BY 1;
+        CREATE VIRTUAL TABLE search USING fts5(name, content='customer', content_rowid='id');
+        CREATE VIRTUAL TABLE notes USING fts5(body);
+        INSERT INTO customer(id, name, boss) WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 5000)
+            SELECT i, 'Ana ' || i || ' é😀', CASE WHEN i < 4000 THEN i + 1000 END FROM n;
+        DELETE FROM customer WHERE id = 5000;
+        INSERT INTO product VALUES ('a', 3), ('b', NULL);
+        INSERT INTO "order line" VALUES (7, 'a', 1, x'00ff'), (8, 'b', 1, 2.5), (7, NULL, 2, 9007199254740993);
+        INSERT INTO search(search) VALUES ('rebuild');
+        CREATE TABLE photo(content);
+        INSERT INTO photo VALUES (randomblob(20000000));
+        INSERT INTO notes(rowid, body) VALUES (9, 'hello world');
+        ANALYZE;
+        PRAGMA user_version = 12;
+        """;
+
+    /** Like the Sakila sample database: store and staff reference each other, and the large tables are below that cycle. */
+    private static final String RENTALS = """
+        CREATE TABLE payment(id INTEGER PRIMARY KEY, rental REFERENCES rental, staff REFERENCES staff, amount);
+        CREATE TABLE rental(id INTEGER PRIMARY KEY AUTOINCREMENT, staff REFERENCES staff, film REFERENCES film(code));
+        CREATE TABLE store(id INTEGER PRIMARY KEY, manager NOT NULL REFERENCES staff);
+        CREATE TABLE staff(id INTEGER PRIMARY KEY, store NOT NULL REFERENCES store, name TEXT);
+        CREATE TABLE film(title TEXT PRIMARY KEY, code) WITHOUT ROWID;
+        CREATE TABLE log(line);
+        CREATE UNIQUE INDEX film_code ON film(code);
+        CREATE INDEX payment_rental ON payment(rental);
+        CREATE VIRTUAL TABLE film_text USING fts5(title);
+        INSERT INTO store VALUES (1, 1);
+        INSERT INTO staff VALUES (1, 1, 'Zoë');
+        INSERT INTO film VALUES ('Academy Dinosaur', 7);
+        INSERT INTO film_text VALUES ('Academy Dinosaur');
+        INSERT INTO log(rowid, line) VALUES (5, 'five'), (90, 'ninety');
+        INSERT INTO rental WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 501) SELECT i, 1, 7 FROM n;
+        DELETE FROM rental WHERE id = 501;
+        INSERT INTO payment SELECT id, id, 1, 2.99 FROM rental;
+        PRAGMA user_version = 3;
+        PRAGMA application_id = 4;
+        """;
+
+    private static final Progress NO_PROGRESS = new Progress() {
+        @Override
+        public void uploaded(long bytes, long totalBytes) {}
+
+        @Override
+        public void copied(String table, long rows) {}
+
+        @Override
+        public void compared(String table, long rows) {}
+    };
+
+    @TempDir
+    private Path folder;
+
+    private Path file;
+    private Datastore store;
+    private DataSource target;
+
+    @BeforeEach
+    void open() throws Exception {
+        file = folder.resolve("a shop.db");
+        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        target = store.databases().dataSource("shop");
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private void write(String script) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = connection.createStatement()) {
+            for (String sql : script.split(";\n")) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    private void importFile() {
+        try (SqliteFile source = SqliteFile.open(file, folder, bytes -> true);
+                Transfer transfer = new Transfer(source, target, NO_PROGRESS)) {
+            transfer.requireEmpty();
+            transfer.copy();
+            transfer.compare();
+        }
+    }
+
+    private String value(String sql) throws SQLException {
+        try (Connection connection = target.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? row.getString(1) : "none";
+        }
+    }
+
+    @Test
+    void importKeepsForeignKeySettingOfExportedDatabase() throws Exception {
+        try (Connection connection = store.databases().dataSource("old").getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA quorlite_foreign_keys = OFF; CREATE TABLE p(a PRIMARY KEY);"
+                    + " CREATE TABLE c(a REFERENCES p); INSERT INTO c VALUES (1)");
+        }
+        store.databases().export("old", file);
+        importFile();
+        assertThat(value("PRAGMA foreign_keys")).isEqualTo("0");
+        assertThat(value("INSERT INTO c VALUES (2) RETURNING a")).isEqualTo("2");
+
+        store.databases().drop("shop").get();
+        store.databases().create("shop").get();
+        assertThat(value("PRAGMA foreign_keys")).isEqualTo("1");
+    }
+
+    @Test
+    @Full
+    void importsAllSchemaObjectsAndRows() throws Exception {
+        write(SHOP);
+        importFile();
+        assertThat(value("SELECT count(*) FROM customer WHERE name LIKE '%!'")).isEqualTo("4999");
+        assertThat(value("SELECT name FROM search WHERE search MATCH '4999'")).isEqualTo("Ana 4999 é😀!");
+        assertThat(value("SELECT rowid FROM notes WHERE notes MATCH 'world'")).isEqualTo("9");
+        assertThat(value("SELECT twice FROM product")).isEqualTo("6");
+        assertThat(value("SELECT group_concat(n) FROM totals")).isEqualTo("2,1");
+        assertThat(value("PRAGMA user_version")).isEqualTo("12");
+        assertThat(value("SELECT count(*) > 0 FROM sqlite_stat1")).isEqualTo("1");
+        assertThat(value("INSERT INTO customer(name) VALUES ('new') RETURNING id"))
+                .isEqualTo("5001");
+        assertThat(value("SELECT name FROM customer WHERE id = 5001")).isEqualTo("new!");
+        assertThatThrownBy(this::importFile).hasMessageContaining("is not empty: it already contains");
+        try (var left = Files.list(folder)) {
+            assertThat(left).hasSize(2);
+        }
+    }
+
+    private void assertHasRentals() throws SQLException {
+        assertThat(value("SELECT count(*) FROM payment JOIN rental ON rental.id = rental"))
+                .isEqualTo("500");
+        assertThat(value("SELECT name FROM staff")).isEqualTo("Zoë");
+        assertThat(value("SELECT title FROM film_text('dinosaur')")).isEqualTo("Academy Dinosaur");
+        assertThat(value("SELECT group_concat(rowid) FROM log")).isEqualTo("5,90");
+        assertThat(value("PRAGMA user_version") + value("PRAGMA application_id"))
+                .isEqualTo("34");
+        assertThat(value("INSERT INTO rental(staff) VALUES (1) RETURNING id")).isEqualTo("502");
+        assertThat(value("PRAGMA integrity_check")).isEqualTo("ok");
+    }
+
+    /** A UTF-16 file is copied row by row. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "page_size = 512",
+                "page_size = 8192",
+                "page_size = 65536",
+                "journal_mode = WAL",
+                "auto_vacuum = FULL",
+                "encoding = 'UTF-16'"
+            })
+    void importsForeignKeyCycleFromAnyFileFormat(String format) throws Exception {
+        write("PRAGMA " + format + ";\n" + RENTALS);
+        importFile();
+        assertHasRentals();
+    }
+
+    /** The SQLite of macOS reserves 12 bytes at the end of each page. */
+    @Test
+    void importsFileWithReservedBytes() throws Exception {
+        write("PRAGMA page_size = 4096;\nPRAGMA user_version = 1");
+        ByteBuffer empty = ByteBuffer.wrap(Files.readAllBytes(file));
+        Files.write(
+                file,
+                empty.put(20, (byte) 12).putShort(105, (short) (4096 - 12)).array());
+        write(RENTALS);
+        importFile();
+        assertHasRentals();
+    }
+
+    @Test
+    void importsEmptyFile() throws Exception {
+        Files.createFile(file);
+        importFile();
+        assertThat(value("SELECT count(*) FROM sqlite_schema")).isEqualTo("0");
+    }
+
+    @Test
+    void importsSchemaThatCallsFunctionOfApplication() throws Exception {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = connection.createStatement()) {
+            Function twice = new Function() {
+                @Override
+                protected void xFunc() throws SQLException {
+                    result(2 * value_int(0));
+                }
+            };
+            Function.create(connection, "twice", twice, Function.FLAG_DETERMINISTIC);
+            statement.executeUpdate(
+                    "CREATE TABLE t(a CHECK (twice(a) > 0)); CREATE INDEX i ON t(twice(a)); INSERT INTO t VALUES (4)");
+        }
+        importFile();
+        assertThat(value("SELECT a FROM t")).isEqualTo("4");
+    }
+
+    /** A node of 0.2 reports a syntax error, and a cluster that is not finalized refuses the statement. */
+    @ParameterizedTest
+    @ValueSource(strings = {"42000", "0A500"})
+    void copiesRowsIfClusterRejectsUpload(String sqlState) throws Exception {
+        write(RENTALS);
+        AtomicInteger rejected = new AtomicInteger();
+        target = Interception.of(target, ImportStatements.APPEND, execution -> {
+            rejected.incrementAndGet();
+            throw new SQLException("rejected", sqlState);
+        });
+        importFile();
+        assertThat(rejected).hasValue(1);
+        assertHasRentals();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void resolvesUnknownOutcome(boolean committed) throws Exception {
+        write(RENTALS);
+        AtomicInteger attempts = new AtomicInteger();
+        target = Interception.of(target, ImportStatements.FINISH, execution -> {
+            boolean first = attempts.incrementAndGet() == 1;
+            if (committed || !first) {
+                execution.execute();
+            }
+            if (first) {
+                throw new SQLException("the response was lost", "08007");
+            }
+        });
+        importFile();
+        assertThat(attempts).hasValue(committed ? 1 : 2);
+        assertHasRentals();
+    }
+
+    @Test
+    @Full
+    @RealTime
+    void restartsUploadThroughFollowerAfterLeaderChange() throws Exception {
+        write(RENTALS + "INSERT INTO staff VALUES (2, 1, randomblob(3000000))");
+        try (LoopbackCluster cluster = new LoopbackCluster(folder.resolve("cluster"), settings -> {}).startAll()) {
+            int leader = cluster.leader();
+            AtomicInteger chunks = new AtomicInteger();
+            DataSource follower = cluster.member(cluster.follower()).databases().dataSource("shop");
+            target = Interception.of(follower, ImportStatements.APPEND, execution -> {
+                if (chunks.incrementAndGet() == 3) {
+                    cluster.stop(leader);
+                }
+                execution.execute();
+            });
+            importFile();
+            assertThat(chunks).hasValueGreaterThanOrEqualTo(6); // 3 calls until the leader stops, then all 3 MB again
+            cluster.start(leader);
+            for (Datastore member : cluster.members()) {
+                target = member.databases().dataSource("shop");
+                assertThat(value("SELECT length(name) FROM staff WHERE id = 2")).isEqualTo("3000000");
+            }
+            assertHasRentals();
+        }
+    }
+
+    /** Wraps a data source so that a test controls the executions of one prepared statement. */
+    private interface Interception {
+        void run(PreparedStatement execution) throws SQLException;
+
+        static DataSource of(DataSource source, String sql, Interception interception) {
+            return proxy(DataSource.class, (unused, getConnection, none) -> {
+                Connection connection = source.getConnection();
+                return proxy(Connection.class, (self, method, arguments) -> {
+                    Object result = invoke(connection, method, arguments);
+                    return result instanceof PreparedStatement statement && sql.equals(arguments[0])
+                            ? interception.wrap(statement)
+                            : result;
+                });
+            });
+        }
+
+        private PreparedStatement wrap(PreparedStatement statement) {
+            return proxy(PreparedStatement.class, (self, method, arguments) -> {
+                if (!method.getName().equals("execute")) {
+                    return invoke(statement, method, arguments);
+                }
+                run(statement);
+                return false;
+            });
+        }
+
+        private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+            return type.cast(
+                    Proxy.newProxyInstance(Interception.class.getClassLoader(), new Class<?>[] {type}, handler));
+        }
+
+        private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+            try {
+                return method.invoke(target, arguments);
+            } catch (InvocationTargetException e) {
+                throw Objects.requireNonNull(e.getCause());
+            }
+        }
+    }
+
+    /** The file is what SQLite's {@code .recover} produces from a member's database. */
+    @Test
+    void skipsInternalTableOfRecoveredDatabase() throws Exception {
+        write("""
+                CREATE TABLE _quorlite(format INTEGER, sequence INTEGER, hash INTEGER, applied_index INTEGER, applied_term INTEGER);
+                INSERT INTO _quorlite VALUES (1, 7, 8, 9, 2);
+                CREATE TABLE t(a);
+                INSERT INTO t VALUES ('saved');
+                """);
+        importFile();
+        assertThat(value("SELECT a FROM t")).isEqualTo("saved");
+        assertThat(value("SELECT group_concat(name) FROM sqlite_schema")).isEqualTo("t");
+    }
+
+    @Test
+    void copiesStaleAndContentlessFullTextIndexesUnchanged() throws Exception {
+        write("""
+                CREATE VIRTUAL TABLE words USING fts5(body, content='');
+                INSERT INTO words(rowid, body) VALUES (7, 'seven');
+                CREATE VIRTUAL TABLE notes USING fts5(body);
+                INSERT INTO notes VALUES ('hello world');
+                UPDATE notes_content SET c0 = 'other words';
+                """);
+        importFile();
+        assertThat(value("SELECT rowid FROM words('seven')")).isEqualTo("7");
+        assertThat(value("SELECT body FROM notes('hello')")).isEqualTo("other words");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "CREATE TABLE a(x REFERENCES b(y));\\nCREATE TABLE b(y PRIMARY KEY);\\nINSERT INTO a VALUES (1) | reference rows that do not exist",
+                "PRAGMA encoding = 'UTF-16';\\nCREATE TABLE a(x);\\nINSERT INTO a VALUES (1), (zeroblob(8100000)) | Row 2 of table a is too large: 8100018 bytes",
+                "PRAGMA encoding = 'UTF-16';\\nCREATE VIRTUAL TABLE a USING fts5(x, content='') | does not store the indexed text"
+            })
+    void reportsContentThatCannotBeImported(String script, String message) throws Exception {
+        write(script.replace("\\n", "\n"));
+        assertThatThrownBy(this::importFile).hasMessageContaining(message);
+    }
+
+    @Test
+    @Full
+    void rejectsValueThatNoClientCouldRead() throws Exception {
+        write("CREATE TABLE a(x);\nINSERT INTO a VALUES (zeroblob(67108865))");
+        assertThatThrownBy(this::importFile)
+                .hasMessageContaining("A value in column x of table a is too large: 67108865 bytes");
+    }
+
+    /** Most applications use no WAL, so they leave no side file between transactions. */
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE", "WAL"})
+    @Full
+    void importsStableViewWithoutBlockingConcurrentWriters(String journal) throws Exception {
+        String rows =
+                "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 10000) SELECT 1, zeroblob(1000) FROM n";
+        write("PRAGMA journal_mode = " + journal + ";\nCREATE TABLE a(x, y);\nINSERT INTO a " + rows);
+        try (Connection program = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=100");
+                Statement statement = program.createStatement();
+                SqliteFile source = SqliteFile.open(file, folder, bytes -> true);
+                Transfer transfer = new Transfer(source, target, NO_PROGRESS)) {
+            statement.execute("UPDATE a SET x = 2");
+            transfer.copy();
+            statement.execute("UPDATE a SET x = 3");
+            transfer.compare();
+        }
+        assertThat(value("SELECT min(x) || max(x) FROM a")).isEqualTo("11");
+        try (var left = Files.list(folder)) {
+            assertThat(left).hasSize(2);
+        }
+        assertThatThrownBy(() -> SqliteFile.open(file, folder, bytes -> bytes < 10_000_000))
+                .hasMessageContaining("Not enough free disk space");
+    }
+
+    @Test
+    @Full
+    void rejectsLockedFileInsteadOfImportingItAsEmpty() throws Exception {
+        write("CREATE TABLE a(x)");
+        try (Connection program = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = program.createStatement()) {
+            statement.execute("BEGIN EXCLUSIVE");
+            assertThatThrownBy(() -> SqliteFile.open(file, folder, bytes -> true))
+                    .hasMessageContaining("locked");
+        }
+    }
+
+    @Test
+    void detectsChangedTargetRowAndUnreadableSource() throws Exception {
+        write("CREATE TABLE a(x);\nINSERT INTO a VALUES (1), (2)");
+        try (SqliteFile source = SqliteFile.open(file, folder, bytes -> true);
+                Transfer transfer = new Transfer(source, target, NO_PROGRESS)) {
+            transfer.copy();
+            value("UPDATE a SET x = 2.0 WHERE x = 2 RETURNING x");
+            assertThatThrownBy(transfer::compare).hasMessageContaining("at row 2.");
+        }
+        Files.writeString(file, "no database, but a text that is long enough to be taken for one");
+        assertThatThrownBy(() -> SqliteFile.open(file, folder, bytes -> true)).hasMessageContaining("cannot be read");
+    }
+}

@@ -1,0 +1,17 @@
+package io.quorlite.agent.sql.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the exit codes by which scripts decide whether to retry the SQL, check its outcome first, or fix it. */
+class SqlErrorsTest {
+    @ParameterizedTest
+    @CsvSource({"40001, 15", "08007, 8", "08001, 3", "28000, 6", "53100, 14", "XX001, 11", "42000, 2"})
+    void mapsSqlStatesToDistinctExitCodes(String state, int code) {
+        assertThat(SqlErrors.of(new SQLException("no", state)).exitCode().number())
+                .isEqualTo(code);
+    }
+}
