@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.storage;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -93,6 +94,7 @@ class ApplyQueueTest {
             assertThatThrownBy(() -> thread.await(2, NANOS_MAX))
                     .hasMessage("the database is currently unavailable on this member");
         }
+        await("the failure, which the queue reports after it has stopped", () -> fatal.get() != null);
         assertThat(fatal.get()).isSameAs(failure);
         assertThat(done).isEmpty();
     }
