@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 
+import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /** An in-process cluster that starts with one member, to which others are added by invitation. */
@@ -81,7 +83,18 @@ public final class GrowingCluster implements AutoCloseable {
     public Datastore addLearner(String name, long memberId) throws Exception {
         Datastore newcomer = invite(name, memberId);
         Member member = new Member(memberId, name, address(name), true);
-        change(members -> members.addLearner(member));
+        await("a leader that adds " + name, () -> {
+            try {
+                change(members -> members.addLearner(member));
+                return true;
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof DatastoreException failure
+                        && (failure.kind() == Kind.LEADER_CHANGED || failure.kind() == Kind.NO_LEADER)) {
+                    return false;
+                }
+                throw e;
+            }
+        });
         return newcomer;
     }
 

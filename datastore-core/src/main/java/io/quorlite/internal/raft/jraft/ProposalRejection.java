@@ -14,6 +14,11 @@ public final class ProposalRejection {
 
     private ProposalRejection() {}
 
+    /** Returns whether the leader rejected a request because it is transferring leadership. */
+    public static boolean isTransferring(Status status) {
+        return status.getRaftError() == RaftError.EBUSY && IS_TRANSFERRING.equals(status.getErrorMsg());
+    }
+
     /**
      * Returns an exception for a failed {@code status} that proves that the proposal was never appended to the log.
      * Returns null if the proposal may be in the log and may still commit.
@@ -24,8 +29,7 @@ public final class ProposalRejection {
         if (error == RaftError.EBUSY) {
             // Treat a leader that is transferring leadership as no longer the leader, so that the proposal goes to the
             // next one.
-            return new ReplicationException(
-                    message.equals(IS_TRANSFERRING) ? Kind.NOT_LEADER : Kind.OVERLOADED, message);
+            return new ReplicationException(isTransferring(status) ? Kind.NOT_LEADER : Kind.OVERLOADED, message);
         }
         if (error == RaftError.ENODESHUTDOWN) {
             return new ReplicationException(Kind.STOPPED, message);

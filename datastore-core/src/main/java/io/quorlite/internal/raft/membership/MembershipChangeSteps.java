@@ -1,6 +1,7 @@
 package io.quorlite.internal.raft.membership;
 
 import io.quorlite.internal.raft.jraft.EngineNode;
+import io.quorlite.internal.raft.jraft.ProposalRejection;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationException.Kind;
@@ -143,8 +144,9 @@ final class MembershipChangeSteps {
         return applied;
     }
 
-    private static ReplicationException failure(String what, Status status) {
-        Kind kind = status.getRaftError() == RaftError.EPERM ? Kind.LEADER_CHANGED : Kind.MEMBERSHIP;
+    static ReplicationException failure(String what, Status status) {
+        boolean leaderChanges = status.getRaftError() == RaftError.EPERM || ProposalRejection.isTransferring(status);
+        Kind kind = leaderChanges ? Kind.LEADER_CHANGED : Kind.MEMBERSHIP;
         return new ReplicationException(kind, what + ": " + status.getErrorMsg());
     }
 }
