@@ -92,6 +92,7 @@ final class StatementAnalysis {
     private boolean mayFail;
     private boolean writesVirtual;
     private boolean reachesVirtual;
+    private boolean createsVirtual;
     private boolean vacuum;
     private boolean vacuumInto;
     private @Nullable String savepoint;
@@ -146,6 +147,7 @@ final class StatementAnalysis {
                 analyzes = true;
             }
             case "ParseSchema", "Expire" -> changesSchema = true;
+            case "VCreate" -> createsVirtual = true;
             case "VOpen" -> virtualTables.add(String.valueOf(p4));
             case "Savepoint" -> savepoint = p4;
             case "AutoCommit" -> controlsTransaction = true;
@@ -234,6 +236,10 @@ final class StatementAnalysis {
     /** Returns whether the statement or one of its triggers writes to a virtual table. */
     boolean writesVirtualTable() {
         return reachesVirtual;
+    }
+
+    boolean createsVirtualTable() {
+        return createsVirtual;
     }
 
     boolean writesTemp() {

@@ -303,6 +303,7 @@ final class StatementClassifier {
                 Effect.DEFERS_CONSTRAINTS,
                 program.changesSchema() && sql.toUpperCase(Locale.ROOT).contains("DEFERRED"));
         addIf(effects, Effect.WRITES_VIRTUAL_TABLE, program.writesVirtualTable());
+        addIf(effects, Effect.CREATES_VIRTUAL_TABLE, program.createsVirtualTable());
         // The bytecode of ALTER always opens the temp schema, to update references there.
         addIf(effects, Effect.WRITES_TEMP, program.writesTemp() && !verb.equals("ALTER"));
         return effects;

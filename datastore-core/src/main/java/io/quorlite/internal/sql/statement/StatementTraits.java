@@ -47,6 +47,7 @@ public record StatementTraits(
         EDITS_STATISTICS,
         WRITES_AS_QUERY,
         DEFERS_CONSTRAINTS,
+        CREATES_VIRTUAL_TABLE,
         WRITES_VIRTUAL_TABLE,
         WRITES_TEMP
     }
@@ -117,6 +118,10 @@ public record StatementTraits(
     /** Returns whether the statement can cause constraints to be checked only at commit. */
     public boolean defersConstraints() {
         return effects.contains(Effect.DEFERS_CONSTRAINTS);
+    }
+
+    public boolean createsVirtualTable() {
+        return effects.contains(Effect.CREATES_VIRTUAL_TABLE);
     }
 
     /** Returns whether the statement or one of its triggers writes to a virtual table. */

@@ -408,6 +408,13 @@ public final class LeaderTransaction implements StatementExecutor {
         if (traits.role() == Role.SETTING && succeeded) {
             writer.settingChanged(traits.sql());
         }
+        if (traits.createsVirtualTable() && succeeded && recorder == null) {
+            // SQLite reports a ROLLBACK TO to a new virtual table only after the table has seen a savepoint. A
+            // full-text
+            // table would otherwise keep its buffered rows, and fail every later statement of the commit group.
+            writer.savepoint();
+            writer.release();
+        }
         if (traits.analyzes()) {
             publishStatistics(); // now, so that a rollback also discards the statistics that this connection has loaded
         }

@@ -20,6 +20,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that randomly generated schemas and statements behave the same on three members as in plain SQLite. */
 @RealTime
@@ -79,12 +81,17 @@ class GeneratedSequencesTest {
         }
     }
 
-    @Test
-    void rowidsMatchAfterVacuumOfTableWithGaps() throws Exception {
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                269_913_371, // VACUUM renumbers the rowids of a table with gaps
+                269_915_199 // ROLLBACK TO removes a new full-text table with buffered rows
+            })
+    void formerlyFailingSequenceMatches(long seed) throws Exception {
         try (InMemoryCluster group = new InMemoryCluster(directory);
                 SqliteComparison both =
                         new SqliteComparison(group.sources().get(0).open(), directory.resolve("plain.db"))) {
-            sequence(269_913_371, both, group.sources());
+            sequence(seed, both, group.sources());
         }
     }
 

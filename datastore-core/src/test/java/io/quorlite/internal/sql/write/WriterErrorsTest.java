@@ -90,6 +90,47 @@ class WriterErrorsTest extends LeaderTestBase {
         assertThat(rows("SELECT b FROM t")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"fts3", "fts4", "fts5"})
+    void rollbackToSavepointDiscardsBufferedRowsOfNewVirtualTable(String module) throws Exception {
+        ScheduledTransaction scheduled = newTransaction();
+        run(scheduled, "SAVEPOINT s");
+        run(scheduled, "CREATE VIRTUAL TABLE ft USING " + module + "(x)");
+        run(scheduled, "INSERT INTO ft VALUES ('lost')");
+        run(scheduled, "ROLLBACK TO s");
+
+        run(scheduled, "CREATE VIRTUAL TABLE ft USING " + module + "(x)");
+        run(scheduled, "INSERT INTO ft VALUES ('kept')");
+        commitNext(() -> transactions.commit(scheduled));
+
+        assertThat(rows("SELECT x FROM ft WHERE ft MATCH 'kept'")).containsExactly("kept");
+        assertThat(rows("SELECT x FROM ft WHERE ft MATCH 'lost'")).isEmpty();
+        assertFollowerMatches();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fts3", "fts4", "fts5"})
+    void rolledBackVirtualTableDoesNotFailOtherTransactionsOfItsGroup(String module) throws Exception {
+        OpenCommitGroup group = Replicas.begin(replica);
+        execute(group.begin(Replicas.transcript(0)), "INSERT INTO t(b) VALUES ('before')");
+        group.finish();
+        LeaderTransaction abandoned = group.begin(Replicas.transcript(1));
+        execute(abandoned, "CREATE VIRTUAL TABLE ft USING " + module + "(x)");
+        execute(abandoned, "INSERT INTO ft VALUES ('lost')");
+        group.abandon();
+
+        execute(group.begin(Replicas.transcript(2)), "INSERT INTO t(b) VALUES ('after')");
+        group.finish();
+        apply(Replicas.seal(replica), 1);
+
+        assertThat(rows("SELECT b FROM t ORDER BY a")).containsExactly("before", "after");
+        assertFollowerMatches();
+    }
+
+    private static void execute(LeaderTransaction transaction, String sql) throws Exception {
+        transaction.execute(transaction.traits(sql), List.of(), 0, 0);
+    }
+
     private void changeAsVersion02(String sql) throws Exception {
         OpenCommitGroup group = Replicas.begin(replica);
         group.begin(Replicas.transcript(0))
