@@ -125,7 +125,7 @@ class DebianPackageTest {
         Path program = folder.resolve("program");
         Path built = AGENT.resolve("target");
         run("mkdir", "-p", program + "/bin", program + "/lib");
-        run("cp", AGENT + "/bin/node-agent", AGENT + "/bin/etcd", program + "/bin");
+        run("cp", "-P", AGENT + "/bin/node-agent", AGENT + "/bin/quorlite", AGENT + "/bin/etcd", program + "/bin");
         run("sh", "-c", "cp " + built + "/node-agent-*.jar " + built + "/lib/*.jar " + program + "/lib");
         run("mkdir", program + "/lib/native");
         unpack(program, "sqlite-jdbc", "org/sqlite/native/Linux/x86_64/libsqlitejdbc.so");
