@@ -31,8 +31,9 @@ class ArchitectureTest {
             cluster.token:      cluster.pki
             cluster.upgrade:    admin data.backup data.migration host.config host.service host.sysinfo node support.http
             data.backup:        host.config support.http
-            data.migration:     cluster.pki host.config
-            data.restore:       admin cluster.pki data.backup host.config host.service node sql.databases sql.kvsql sql.shell support.http support.kubernetes
+            data.keys:          admin support.http
+            data.migration:     cluster.pki data.keys host.config
+            data.restore:       admin cluster.pki data.backup data.keys host.config host.service node sql.databases sql.shell support.http support.kubernetes
             etcd:               admin cluster.pki host.config node observe.logging support.http
             host.config:
             host.service:       host.config
@@ -45,7 +46,7 @@ class ArchitectureTest {
             observe.page:       admin support.http
             observe.tracing:    host.config
             sql.databases:      host.config sql.shell
-            sql.kvsql:          admin sql.shell support.http support.kubernetes
+            sql.kvsql:          data.keys sql.shell support.http support.kubernetes
             sql.shell:
             support.demo:       admin host.config node
             support.error:

@@ -6,9 +6,9 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.migration.Contents;
 import io.quorlite.agent.data.migration.Copier;
 import io.quorlite.agent.data.migration.CopyReceipt;
+import io.quorlite.agent.data.migration.CopySource;
 import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.KeyComparison;
-import io.quorlite.agent.data.migration.Source;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
@@ -30,7 +30,7 @@ final class CopySteps {
 
     private final AgentCommand command;
     private final ProgressLines lines;
-    private final Source source;
+    private final CopySource source;
     private final CopyTarget target;
     private final String nonEmptyTargetHint;
     private final Copier copier;
@@ -46,7 +46,7 @@ final class CopySteps {
      *     the changes since then, but only if it has the same route.
      * @param nonEmptyTargetHint the hint to print if the target is not empty
      */
-    CopySteps(AgentCommand command, Source source, CopyTarget target, String route, String nonEmptyTargetHint) {
+    CopySteps(AgentCommand command, CopySource source, CopyTarget target, String route, String nonEmptyTargetHint) {
         this.command = command;
         this.lines = new ProgressLines(command);
         this.source = source;

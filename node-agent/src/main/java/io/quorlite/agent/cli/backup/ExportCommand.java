@@ -3,12 +3,12 @@ package io.quorlite.agent.cli.backup;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.data.migration.ClientCredentials;
 import io.quorlite.agent.data.migration.Contents;
+import io.quorlite.agent.data.migration.CopySource;
 import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.EtcdConnection;
 import io.quorlite.agent.data.migration.EtcdLogin;
 import io.quorlite.agent.data.migration.EtcdSource;
 import io.quorlite.agent.data.migration.KeyComparison;
-import io.quorlite.agent.data.migration.Source;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
@@ -73,7 +73,7 @@ public final class ExportCommand extends AgentCommand {
                 "--target-", caCertificate, certificate, key, EtcdLogin.of("--target-", user, passwordFile));
         String here = LocalEtcdEndpoint.address(this);
         Bytes keys = Bytes.utf8(prefix);
-        try (Source source = new EtcdSource(LocalEtcdEndpoint.open(here), keys);
+        try (CopySource source = new EtcdSource(LocalEtcdEndpoint.open(here), keys);
                 CopyTarget target = CopyTarget.withEmptyPrefix(EtcdConnection.open(to, files), keys)) {
             CopySteps steps = new CopySteps(
                     this,

@@ -8,10 +8,10 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.data.migration.ClientCredentials;
 import io.quorlite.agent.data.migration.Contents;
+import io.quorlite.agent.data.migration.CopySource;
 import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.EtcdLogin;
 import io.quorlite.agent.data.migration.KeyComparison;
-import io.quorlite.agent.data.migration.Source;
 import io.quorlite.agent.data.migration.Sources;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
@@ -88,7 +88,7 @@ public final class ImportCommand extends AgentCommand {
         String here = LocalEtcdEndpoint.address(this);
         Bytes keys = Bytes.utf8(prefix);
         try (CopyTarget target = CopyTarget.empty(LocalEtcdEndpoint.open(here), keys);
-                Source source = Sources.open(from, keys, files)) {
+                CopySource source = Sources.open(from, keys, files)) {
             CopySteps steps = new CopySteps(
                     this,
                     source,

@@ -5,13 +5,12 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.data.KeySources;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.data.keys.KeyVersions;
+import io.quorlite.agent.data.keys.NodeKeys;
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.data.restore.ChangeSummary;
 import io.quorlite.agent.data.restore.WholeComparison;
 import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.sql.kvsql.CompactedException;
-import io.quorlite.agent.sql.kvsql.KeySource;
-import io.quorlite.agent.sql.kvsql.NodeKeys;
-import io.quorlite.agent.sql.kvsql.ScratchSpace;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
@@ -41,7 +40,7 @@ final class KeyPreview {
 
     private interface CurrentKeys {
         /** Opens the keys that the restore replaces, or returns null if there are none. */
-        @Nullable KeySource open() throws IOException;
+        @Nullable KeyVersions open() throws IOException;
     }
 
     private KeyPreview(@Nullable ChangeSummary summary, String failure) {
@@ -82,10 +81,10 @@ final class KeyPreview {
                                 + " minutes; --dry-run has no time limit");
             }
         };
-        try (KeySource wanted = KeySources.ofFile(backup, "");
-                KeySource current = currentKeys.open()) {
+        try (KeyVersions wanted = KeySources.ofFile(backup, "");
+                KeyVersions current = currentKeys.open()) {
             return of(WholeComparison.of(wanted, current, ScratchSpace.ofSqlite(System.getenv()), step));
-        } catch (IOException | SQLException | CompactedException | RuntimeException e) {
+        } catch (IOException | SQLException | RuntimeException e) {
             return new KeyPreview(
                     null, String.valueOf(ErrorTranslator.toAgentException(e).getMessage()));
         } finally {

@@ -5,7 +5,6 @@ import io.quorlite.agent.data.backup.BackupInputs;
 import io.quorlite.agent.data.restore.DatabasePlan;
 import io.quorlite.agent.data.restore.KeySelection;
 import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.sql.kvsql.CompactedException;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.KeyText;
@@ -205,7 +204,7 @@ final class PartialRestore {
             return new PartialRestoreSteps(command, this, source).run(file, dryRun);
         } catch (DamagedBackupException e) {
             throw BackupInputs.corrupt(source, e);
-        } catch (SQLException | CompactedException e) {
+        } catch (SQLException e) {
             throw new IOException("cannot restore a part of " + source + ": " + e.getMessage(), e);
         }
     }

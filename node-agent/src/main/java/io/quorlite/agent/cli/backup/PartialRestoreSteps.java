@@ -11,6 +11,8 @@ import io.quorlite.agent.cli.data.DatabaseCommands;
 import io.quorlite.agent.cli.data.KeySources;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.backup.VerifiedFile;
+import io.quorlite.agent.data.keys.FileKeys;
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.data.restore.ChangeSummary;
 import io.quorlite.agent.data.restore.DatabasePlan;
 import io.quorlite.agent.data.restore.KeyPlan;
@@ -22,9 +24,6 @@ import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.agent.sql.databases.SqliteFile;
 import io.quorlite.agent.sql.databases.Transfer;
-import io.quorlite.agent.sql.kvsql.CompactedException;
-import io.quorlite.agent.sql.kvsql.FileKeys;
-import io.quorlite.agent.sql.kvsql.ScratchSpace;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
@@ -69,7 +68,7 @@ final class PartialRestoreSteps {
         return new RestoreTarget(AdminClients.open(command), command.timeout(CALL_TIMEOUT));
     }
 
-    ExitCode run(Path file, boolean dryRun) throws IOException, SQLException, CompactedException, InterruptedException {
+    ExitCode run(Path file, boolean dryRun) throws IOException, SQLException, InterruptedException {
         result.put("type", "result");
         result.put("dryRun", dryRun);
         try (KeyPlan keys = new KeyPlan(target, scratch);
@@ -96,7 +95,7 @@ final class PartialRestoreSteps {
     }
 
     private void plan(Path file, KeyPlan keys, DatabasePlan databases)
-            throws IOException, SQLException, CompactedException {
+            throws IOException, SQLException {
         VerifiedFile backup = VerifiedFile.of(file, source);
         if (!EtcdSnapshot.isEtcdSnapshot(file)) {
             requireSameCluster(BackupFiles.read(file).clusterId());
@@ -115,7 +114,7 @@ final class PartialRestoreSteps {
     }
 
     private void planUndo(Path file, KeyPlan keys, DatabasePlan databases)
-            throws IOException, SQLException, CompactedException {
+            throws IOException, SQLException {
         try (UndoFile undo = UndoFile.open(file)) {
             requireSameCluster(undo.clusterId());
             undo.copyDatabasesTo(databases);

@@ -5,13 +5,13 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.BackupSource;
 import io.quorlite.agent.data.backup.BackupInputs;
+import io.quorlite.agent.data.keys.FileKeys;
+import io.quorlite.agent.data.keys.KeyVersions;
+import io.quorlite.agent.data.keys.NodeKeys;
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.data.restore.DecryptedFile;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.TemporaryDirectory;
-import io.quorlite.agent.sql.kvsql.FileKeys;
-import io.quorlite.agent.sql.kvsql.KeySource;
-import io.quorlite.agent.sql.kvsql.NodeKeys;
-import io.quorlite.agent.sql.kvsql.ScratchSpace;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.KeyText;
@@ -35,7 +35,7 @@ public final class KeySources {
 
     private KeySources() {}
 
-    static KeySource ofNode(AgentCommand command, String prefix) throws IOException {
+    static KeyVersions ofNode(AgentCommand command, String prefix) throws IOException {
         AdminClient node = AdminClients.open(command);
         NodeKeys keys = new NodeKeys(node, prefix, command.timeout(PAGE_TIMEOUT));
         try {
@@ -58,14 +58,14 @@ public final class KeySources {
      * Copies a stopped node's key-value database and opens the copy. The node cannot start while it is being copied, so
      * the user must request this with {@code --stopped}.
      */
-    static KeySource ofDirectory(AgentCommand command, String prefix) throws IOException {
+    static KeyVersions ofDirectory(AgentCommand command, String prefix) throws IOException {
         if (command.global.endpoint != null) {
             throw new AgentException(
                     ExitCode.USAGE, "--stopped reads a local data directory and cannot be used with --endpoint");
         }
         DataFolder folder = command.folder();
         String[] log = new String[1];
-        KeySource keys = throughCopy(
+        KeyVersions keys = throughCopy(
                 copyDirectory -> {
                     try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
                         stopped.saveRollbackCopy(copyDirectory);
@@ -109,7 +109,7 @@ public final class KeySources {
      *
      * @param source the backup or etcd snapshot, as the user named it
      */
-    static KeySource ofBackup(AgentCommand command, BackupSource options, String source, String prefix)
+    static KeyVersions ofBackup(AgentCommand command, BackupSource options, String source, String prefix)
             throws IOException {
         try (DecryptedFile decrypted = options.open(command, source)) {
             return ofFile(decrypted.file(), prefix);

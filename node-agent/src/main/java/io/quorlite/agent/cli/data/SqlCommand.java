@@ -6,7 +6,7 @@ import io.quorlite.agent.cli.common.CopyProgress;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
-import io.quorlite.agent.sql.kvsql.KeySource;
+import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.agent.sql.kvsql.KeyTables;
 import io.quorlite.agent.sql.shell.Database;
 import io.quorlite.agent.sql.shell.Mode;
@@ -185,7 +185,7 @@ public final class SqlCommand extends AgentCommand {
         }
     }
 
-    private KeySource keys() throws IOException {
+    private KeyVersions keys() throws IOException {
         if (backup != null) {
             if (stopped) {
                 throw new AgentException(ExitCode.USAGE, "--backup and --stopped cannot be used together");

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 public final class Copier {
-    private final Source source;
+    private final CopySource source;
     private final CopyTarget target;
     private long copiedRevision;
     private @Nullable CopyReceipt receipt;
 
-    public Copier(Source source, CopyTarget target) {
+    public Copier(CopySource source, CopyTarget target) {
         this.source = source;
         this.target = target;
     }

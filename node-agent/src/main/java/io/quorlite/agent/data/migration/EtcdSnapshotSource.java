@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * into a temporary SQLite database to get the final values in key order. SQLite unlinks that database's file while it
  * is open, so the file disappears even if this process crashes.
  */
-final class EtcdSnapshotSource implements Source {
+final class EtcdSnapshotSource implements CopySource {
     private static final String TEMP_DATABASE_URL = "jdbc:sqlite:";
 
     private final Path file;

@@ -7,7 +7,7 @@ import io.quorlite.mvcc.KeyRange;
  * The source of an import or export that reads keys from a running etcd, or from an etcd-compatible store such as
  * Quorlite, kine or k8s-dqlite.
  */
-public final class EtcdSource implements Source {
+public final class EtcdSource implements CopySource {
     /** The default key prefix if the source is kine, in which all keys that clients write start with a slash. */
     private static final Bytes SLASH = Bytes.utf8("/");
 

@@ -21,7 +21,7 @@ import org.sqlite.SQLiteConfig;
  * An import source that reads kine's SQLite file ({@code state.db} in k3s). Kine's table has one row per write, and the
  * newest row with a key's name holds that key's current state. Kine may be using the file while it is read.
  */
-final class KineFile implements Source {
+final class KineFile implements CopySource {
     private static final int BUSY_MILLIS = 10_000;
 
     private final Path file;

@@ -31,7 +31,7 @@ public final class Sources {
      * @param prefix the prefix of the keys to read; empty for all keys
      * @throws AgentException if {@code from} is not a supported source
      */
-    public static Source open(String from, Bytes prefix, ClientCredentials files) throws IOException {
+    public static CopySource open(String from, Bytes prefix, ClientCredentials files) throws IOException {
         if (EtcdConnection.isAddress(from)) {
             return new EtcdSource(firstReachable(List.of(from.split(",")), files), prefix);
         }

@@ -1,6 +1,6 @@
 /**
  * Key migration for import and export. {@link io.quorlite.agent.data.migration.Copier} reads all keys from a
- * {@link io.quorlite.agent.data.migration.Source} (etcd, an etcd-compatible store or a file) and writes them to a
+ * {@link io.quorlite.agent.data.migration.CopySource} (etcd, an etcd-compatible store or a file) and writes them to a
  * {@link io.quorlite.agent.data.migration.CopyTarget} that implements the etcd API.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.quorlite.agent.data.restore;
 
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.sql.databases.SqliteFile;
-import io.quorlite.agent.sql.kvsql.ScratchSpace;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.backup.EtcdSnapshot;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.sql.kvsql.ScratchSpace;
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.support.kubernetes.ApiServerPrefixes;
 import io.quorlite.agent.support.kubernetes.KubernetesLayout;
 import io.quorlite.mvcc.Bytes;

@@ -1,8 +1,7 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.sql.kvsql.CompactedException;
-import io.quorlite.agent.sql.kvsql.FileKeys;
-import io.quorlite.agent.sql.kvsql.ScratchSpace;
+import io.quorlite.agent.data.keys.FileKeys;
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.KeyText;
@@ -47,7 +46,7 @@ public final class KeyPlan implements AutoCloseable {
      * @throws AgentException if a prefix or namespace matches nothing in the backup
      */
     public void compare(FileKeys backup, KeySelection given, boolean deletes, Runnable step)
-            throws IOException, SQLException, CompactedException {
+            throws IOException, SQLException {
         KeySelection selection =
                 given.namespaces().isEmpty() || !given.etcdPrefixes().isEmpty()
                         ? given
@@ -80,7 +79,7 @@ public final class KeyPlan implements AutoCloseable {
     }
 
     /** Compares the keys that an earlier partial restore saved with those of the cluster. Other keys stay. */
-    public void compare(UndoFile undo, Runnable step) throws IOException, SQLException, CompactedException {
+    public void compare(UndoFile undo, Runnable step) throws IOException, SQLException {
         scannedPrefixes.addAll(undo.scannedPrefixes());
         etcdPrefixes.addAll(undo.etcdPrefixes());
         undo.copyKeysTo(diff);
@@ -95,7 +94,7 @@ public final class KeyPlan implements AutoCloseable {
         summary = diff.compare(false, etcdPrefixes);
     }
 
-    private static String onlyApiServer(FileKeys backup, Runnable step) throws IOException, CompactedException {
+    private static String onlyApiServer(FileKeys backup, Runnable step) throws IOException {
         ApiServerPrefixes prefixes = new ApiServerPrefixes();
         backup.latest(kv -> {
             step.run();

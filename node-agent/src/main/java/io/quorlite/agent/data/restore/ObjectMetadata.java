@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import io.quorlite.agent.sql.kvsql.KubernetesObject;
+import io.quorlite.agent.support.kubernetes.KubernetesObject;
 import io.quorlite.mvcc.Bytes;
 import java.util.ArrayList;
 import java.util.List;

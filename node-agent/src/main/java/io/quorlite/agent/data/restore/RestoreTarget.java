@@ -4,9 +4,8 @@ import io.quorlite.agent.admin.api.KeyWrite;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
-import io.quorlite.agent.sql.kvsql.CompactedException;
-import io.quorlite.agent.sql.kvsql.KeySource;
-import io.quorlite.agent.sql.kvsql.NodeKeys;
+import io.quorlite.agent.data.keys.KeyVersions;
+import io.quorlite.agent.data.keys.NodeKeys;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.http.AdminResponse;
 import io.quorlite.agent.support.http.Json;
@@ -62,7 +61,7 @@ public final class RestoreTarget {
     }
 
     /** Visits the current keys with a prefix. They need not be from one revision, because each write is conditional. */
-    void read(Bytes prefix, KeySource.Visitor visitor) throws IOException, CompactedException {
+    void read(Bytes prefix, KeyVersions.Visitor visitor) throws IOException {
         new NodeKeys(node, KeyText.of(prefix), timeout).latest(visitor);
     }
 

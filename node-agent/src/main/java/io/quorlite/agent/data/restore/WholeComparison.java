@@ -1,8 +1,7 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.sql.kvsql.CompactedException;
-import io.quorlite.agent.sql.kvsql.KeySource;
-import io.quorlite.agent.sql.kvsql.ScratchSpace;
+import io.quorlite.agent.data.keys.KeyVersions;
+import io.quorlite.agent.data.keys.ScratchSpace;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -18,8 +17,8 @@ public final class WholeComparison {
      * @param current null if there are no keys yet
      * @param step called for each version of a key that is read; may throw to cancel the comparison
      */
-    public static ChangeSummary of(KeySource backup, @Nullable KeySource current, ScratchSpace scratch, Runnable step)
-            throws IOException, SQLException, CompactedException {
+    public static ChangeSummary of(KeyVersions backup, @Nullable KeyVersions current, ScratchSpace scratch, Runnable step)
+            throws IOException, SQLException {
         try (KeyDiff diff = KeyDiff.open(scratch, false)) {
             backup.latest(kv -> {
                 step.run();

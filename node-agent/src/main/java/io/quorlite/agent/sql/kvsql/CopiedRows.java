@@ -1,5 +1,6 @@
 package io.quorlite.agent.sql.kvsql;
 
+import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.sql.SQLException;
  * Inserts revisions of etcd keys as rows into a local SQLite table, which {@code sql --kv} then queries. Not
  * thread-safe.
  */
-final class CopiedRows implements KeySource.Visitor, AutoCloseable {
+final class CopiedRows implements KeyVersions.Visitor, AutoCloseable {
     private final PreparedStatement insert;
     private final PreparedStatement delete;
     private final boolean newestOnly;

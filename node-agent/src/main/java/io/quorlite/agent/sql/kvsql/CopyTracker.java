@@ -1,5 +1,6 @@
 package io.quorlite.agent.sql.kvsql;
 
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.sql.kvsql.KeyTables.Progress;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;

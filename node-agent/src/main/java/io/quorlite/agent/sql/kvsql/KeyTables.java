@@ -1,6 +1,9 @@
 package io.quorlite.agent.sql.kvsql;
 
-import io.quorlite.agent.sql.kvsql.KeySource.Extent;
+import io.quorlite.agent.data.keys.CompactedException;
+import io.quorlite.agent.data.keys.KeyVersions;
+import io.quorlite.agent.data.keys.KeyVersions.Extent;
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.sql.shell.Database;
 import io.quorlite.agent.sql.shell.DotCommand;
 import io.quorlite.agent.support.error.AgentException;
@@ -84,7 +87,7 @@ public final class KeyTables implements Database {
         """;
 
     private final Connection connection;
-    private final KeySource source;
+    private final KeyVersions source;
     private final CopyTracker copying;
     private final SpaceGuard guard;
     /**
@@ -95,7 +98,7 @@ public final class KeyTables implements Database {
 
     private long pinned;
 
-    private KeyTables(Connection connection, KeySource source, long revision, Progress progress) throws SQLException {
+    private KeyTables(Connection connection, KeyVersions source, long revision, Progress progress) throws SQLException {
         ScratchSpace scratchSpace = ScratchSpace.ofSqlite(System.getenv());
         this.connection = connection;
         this.source = source;
@@ -117,7 +120,7 @@ public final class KeyTables implements Database {
      * @param source the source of the keys, which is closed with the tables
      * @param revision the revision that {@code kv} shows, or 0 for the current revision at each statement
      */
-    public static KeyTables open(KeySource source, long revision, Progress progress) throws SQLException {
+    public static KeyTables open(KeyVersions source, long revision, Progress progress) throws SQLException {
         Connection connection = DriverManager.getConnection(PRIVATE);
         try (Statement statement = connection.createStatement()) {
             KeyFunctions.addTo(connection);

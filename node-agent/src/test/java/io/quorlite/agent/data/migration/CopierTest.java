@@ -67,7 +67,7 @@ class CopierTest {
         from.put("compact_rev_key", "700");
         from.delete("/registry/pods/5");
 
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget target = to.target()) {
             Copier copier = new Copier(source, target);
             Contents contents = copier.scan(SILENT);
@@ -97,7 +97,7 @@ class CopierTest {
         long lease = from.store().grantLease(77, 1000).join().id();
         from.put(Bytes.utf8("a"), Bytes.EMPTY, lease);
         from.put(Bytes.utf8("b"), Bytes.EMPTY, lease);
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget target = to.target()) {
             target.grant(lease, 3); // as if the source's lease had this TTL, and its owner renewed it
             long later = to.store().grantLease(0, 4).join().id();
@@ -117,7 +117,7 @@ class CopierTest {
         String endpoints =
                 "http://127.0.0.1:" + FreePorts.drawOne() + ",unixs://" + folder.resolve("none") + ", " + from.url();
 
-        try (Source source = Sources.open(endpoints, Bytes.EMPTY, new ClientCredentials("--", null, null, null))) {
+        try (CopySource source = Sources.open(endpoints, Bytes.EMPTY, new ClientCredentials("--", null, null, null))) {
             assertThat(source.name()).endsWith(from.url());
         }
     }
@@ -125,7 +125,7 @@ class CopierTest {
     @Test
     void resumesInterruptedCopyIncludingSourceChanges() {
         from.putAll("key", 400, "first");
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget target = to.target()) {
             Copier broken = new Copier(new BreakingSource(source, 300), target);
             assertThatThrownBy(() -> broken.copy(SILENT)).hasMessage("the source is gone");
@@ -136,7 +136,7 @@ class CopierTest {
         from.put("key10", "second");
         from.delete("key11");
 
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget target = to.target()) {
             Copier copier = new Copier(source, target);
             assertThat(copier.copy(SILENT))
@@ -152,7 +152,7 @@ class CopierTest {
     void rejectsTargetWithOtherClientsKeysAndLeavesThemIntact() {
         from.put("a", "theirs");
         to.put("b", "ours");
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget target = to.target()) {
             Copier copier = new Copier(source, target);
             assertThatThrownBy(() -> copier.copy(SILENT))
@@ -174,7 +174,7 @@ class CopierTest {
         for (String key : List.of("changed", "deleted", "same")) {
             from.put(key, "first");
         }
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget target = to.target()) {
             Copier copier = new Copier(source, target);
             copier.copy(SILENT);
@@ -203,7 +203,7 @@ class CopierTest {
         from.put("/b/1", "not meant");
         to.put("/b/1", "theirs");
         Bytes prefix = Bytes.utf8("/a/");
-        try (Source source = new EtcdSource(from.connect(), prefix);
+        try (CopySource source = new EtcdSource(from.connect(), prefix);
                 CopyTarget target = CopyTarget.withEmptyPrefix(to.connect(), prefix)) {
             Copier copier = new Copier(source, target);
             copier.copy(SILENT);
@@ -220,7 +220,7 @@ class CopierTest {
     @Test
     void oneOfTwoConcurrentCopiesFails() {
         from.put("a", "1");
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget one = to.target();
                 CopyTarget other = to.target()) {
             new Copier(source, one).copy(SILENT);
@@ -238,7 +238,7 @@ class CopierTest {
         Entry over = new Entry(ByteString.copyFromUtf8("over"), ByteString.EMPTY, 1, 1);
         Entry large = new Entry(ByteString.copyFromUtf8("large"), ByteString.copyFrom(new byte[1_572_800]), 0, 1);
         Entry fits = new Entry(ByteString.copyFromUtf8("fits"), ByteString.copyFrom(new byte[1_572_700]), 0, 1);
-        Source source = new MemorySource(List.of(fits, large, over));
+        CopySource source = new MemorySource(List.of(fits, large, over));
         try (CopyTarget target = to.target()) {
             Contents contents = new Copier(source, target).scan(SILENT);
 
@@ -253,7 +253,7 @@ class CopierTest {
 
     /** Copies again if {@code finished} allows it, and returns the new receipt. */
     private CopyReceipt copyAll(@Nullable CopyReceipt finished) {
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget target = to.target()) {
             if (finished != null) {
                 assertThat(target.follow(finished)).isTrue();
@@ -290,7 +290,7 @@ class CopierTest {
     @Test
     void unfinishedCopyResumesAfterTargetCompaction() {
         from.putAll("key", 400, "first");
-        try (Source source = from.source();
+        try (CopySource source = from.source();
                 CopyTarget target = to.target()) {
             new Copier(source, target).copy(SILENT);
         }
@@ -313,7 +313,7 @@ class CopierTest {
 
         assertThatThrownBy(() -> from.connect(new EtcdLogin("root", "wrong")))
                 .hasMessageContaining("valid user and password");
-        try (Source source = new EtcdSource(from.connect(new EtcdLogin("root", "secret")), Bytes.EMPTY);
+        try (CopySource source = new EtcdSource(from.connect(new EtcdLogin("root", "secret")), Bytes.EMPTY);
                 CopyTarget target = to.target()) {
             assertThat(new Copier(source, target).copy(SILENT)).isOne();
         }
@@ -332,7 +332,7 @@ class CopierTest {
     }
 
     /** An in-memory source whose leases have all expired. */
-    private record MemorySource(List<Entry> all) implements Source {
+    private record MemorySource(List<Entry> all) implements CopySource {
         @Override
         public String name() {
             return "memory";
@@ -372,7 +372,7 @@ class CopierTest {
     }
 
     /** A source that fails after the given number of keys. */
-    private record BreakingSource(Source source, int keys) implements Source {
+    private record BreakingSource(CopySource source, int keys) implements CopySource {
         @Override
         public String name() {
             return source.name();

@@ -67,7 +67,7 @@ class EtcdSnapshotSourceTest {
     /** Reads the snapshot's keys as {@code key=value ttl}. */
     private List<String> read(String prefix) throws Exception {
         List<String> found = new ArrayList<>();
-        try (Source source = Sources.open(snapshot.toString(), Bytes.utf8(prefix), NONE);
+        try (CopySource source = Sources.open(snapshot.toString(), Bytes.utf8(prefix), NONE);
                 EntryCursor entries = source.entries()) {
             for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 found.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8() + " "

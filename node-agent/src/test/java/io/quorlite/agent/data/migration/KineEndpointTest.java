@@ -66,7 +66,7 @@ class KineEndpointTest {
     void copiesKineKeysAndConvertsTtlsToLeases() throws Exception {
         try (LiveStore store = new LiveStore(folder);
                 CopyTarget target = store.target();
-                Source source = Sources.open(address(), Bytes.EMPTY, NONE)) {
+                CopySource source = Sources.open(address(), Bytes.EMPTY, NONE)) {
             Copier copier = new Copier(source, target);
             assertThat(copier.copy(keys -> {})).isEqualTo(KEYS);
             leases.remove("/registry/pods/100"); // simulates the key's expiry

@@ -70,7 +70,7 @@ class KineFileTest {
             writeWhatK3sDoes(kine);
             statement.execute("PRAGMA journal_mode = DELETE");
             statement.execute("PRAGMA busy_timeout = 1");
-            try (Source source = new KineFile(file, Bytes.utf8(""));
+            try (CopySource source = new KineFile(file, Bytes.utf8(""));
                     EntryCursor entries = source.entries()) {
                 assertThat(entries.next()).isNotNull();
                 assertThatThrownBy(() -> insert(kine, "/registry/z", 0, 0, "meanwhile"))
@@ -117,7 +117,7 @@ class KineFileTest {
 
     private static List<String> read(Path file, String prefix) throws Exception {
         List<String> found = new ArrayList<>();
-        try (Source source = Sources.open(file.toString(), Bytes.utf8(prefix), NONE);
+        try (CopySource source = Sources.open(file.toString(), Bytes.utf8(prefix), NONE);
                 EntryCursor entries = new FilteredEntries(source.entries())) {
             for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 found.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8()

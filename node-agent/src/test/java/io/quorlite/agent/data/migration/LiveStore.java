@@ -45,7 +45,7 @@ public final class LiveStore implements AutoCloseable {
         return EtcdConnection.open(url(), new ClientCredentials("--", null, null, null, login));
     }
 
-    Source source() {
+    CopySource source() {
         return new EtcdSource(connect(), Bytes.EMPTY);
     }
 

@@ -3,6 +3,7 @@ package io.quorlite.agent.sql.kvsql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import java.sql.Connection;
@@ -22,12 +23,17 @@ class KeyTablesTest {
     };
 
     /** A source that reads pages without ever finding a key. */
-    private static final class Endless implements KeySource {
+    private static final class Endless implements KeyVersions {
         private Runnable onPage = () -> {};
 
         @Override
         public Extent extent() {
             return new Extent(7, 0);
+        }
+
+        @Override
+        public void latest(Visitor visitor) {
+            keys(7, visitor);
         }
 
         @Override

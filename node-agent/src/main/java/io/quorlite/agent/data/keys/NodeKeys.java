@@ -1,4 +1,4 @@
-package io.quorlite.agent.sql.kvsql;
+package io.quorlite.agent.data.keys;
 
 import io.quorlite.agent.admin.api.KeyPage;
 import io.quorlite.agent.admin.client.AdminClient;
@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Reads the etcd keys of a running local or remote node, page by page through its admin API. */
-public final class NodeKeys implements KeySource {
+public final class NodeKeys implements KeyVersions {
     /**
      * The largest admin API response with a page of keys that is accepted, in bytes. It is only a sanity check: a page
      * normally has at most 1 MiB plus the size of its last row.
@@ -58,8 +58,12 @@ public final class NodeKeys implements KeySource {
     }
 
     @Override
-    public void latest(Visitor visitor) throws IOException, CompactedException {
-        keys(0, visitor);
+    public void latest(Visitor visitor) throws IOException {
+        try {
+            keys(0, visitor);
+        } catch (CompactedException e) {
+            throw new IOException(e);
+        }
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.quorlite.agent.data.migration;
 
 /** The store or file from which an import or export reads keys. A source is never modified. Not thread-safe. */
-public interface Source extends AutoCloseable {
+public interface CopySource extends AutoCloseable {
     /** Returns the source's type and location, for messages. */
     String name();
 

@@ -1,4 +1,4 @@
-package io.quorlite.agent.sql.kvsql;
+package io.quorlite.agent.data.keys;
 
 import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.table.StorePosition;
@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Reads etcd keys from a database file that no node is using: a backup, or a copy of a stopped node's database. */
-public final class FileKeys implements KeySource {
+public final class FileKeys implements KeyVersions {
     private final StoreFileReader file;
     private final Bytes prefix;
 
@@ -41,6 +41,11 @@ public final class FileKeys implements KeySource {
                     + " has been compacted; the oldest available revision is " + compacted + ".");
         }
         visit(0, revision, visitor);
+    }
+
+    @Override
+    public void latest(Visitor visitor) throws IOException {
+        visit(0, extent().revision(), visitor);
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.quorlite.agent.sql.kvsql;
+package io.quorlite.agent.support.kubernetes;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;

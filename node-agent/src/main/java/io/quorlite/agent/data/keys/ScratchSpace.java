@@ -1,4 +1,4 @@
-package io.quorlite.agent.sql.kvsql;
+package io.quorlite.agent.data.keys;
 
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;

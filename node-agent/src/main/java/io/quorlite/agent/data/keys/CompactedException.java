@@ -1,4 +1,4 @@
-package io.quorlite.agent.sql.kvsql;
+package io.quorlite.agent.data.keys;
 
 /** Signals that the requested revision has been compacted. */
 public final class CompactedException extends Exception {

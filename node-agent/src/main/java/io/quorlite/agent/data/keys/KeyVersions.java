@@ -1,4 +1,4 @@
-package io.quorlite.agent.sql.kvsql;
+package io.quorlite.agent.data.keys;
 
 import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
@@ -7,7 +7,7 @@ import java.io.IOException;
  * A read-only source of etcd keys and their history for {@code sql --kv}: a running node or a database file. Not
  * thread-safe.
  */
-public interface KeySource extends AutoCloseable {
+public interface KeyVersions extends AutoCloseable {
     /**
      * The range of revisions that can be read from a key source.
      *
@@ -39,9 +39,7 @@ public interface KeySource extends AutoCloseable {
     void keys(long revision, Visitor visitor) throws IOException, CompactedException;
 
     /** Visits the newest keys. A running node's keys may be from different revisions, so a compaction does not interfere. */
-    default void latest(Visitor visitor) throws IOException, CompactedException {
-        keys(extent().revision(), visitor);
-    }
+    void latest(Visitor visitor) throws IOException;
 
     /**
      * Visits all changes, including deletions, after revision {@code after} up to and including {@code upTo}.

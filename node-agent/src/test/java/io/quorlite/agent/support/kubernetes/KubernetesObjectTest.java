@@ -1,4 +1,4 @@
-package io.quorlite.agent.sql.kvsql;
+package io.quorlite.agent.support.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
