@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +41,7 @@ final class Aliases {
         List<String> translated = new ArrayList<>(List.of(name));
         translated.addAll(arguments.subList(2, arguments.size()));
         return new Translation(
-                translated, "'" + String.join(" ", firstTwoWords) + "' is an alias for 'node-agent " + name + "'");
+                translated, "'" + String.join(" ", firstTwoWords) + "' is an alias for '" + SuggestedCommands.typedName() + " " + name + "'");
     }
 
     static Translation of(String... arguments) {

@@ -3,12 +3,16 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ErrorReporter;
 import io.quorlite.agent.cli.common.GlobalOptions;
+import io.quorlite.agent.cli.common.HelpOptions;
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.data.SqlCommand;
+import io.quorlite.agent.cli.help.HelpText;
 import io.quorlite.agent.cli.lifecycle.JoinCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -34,6 +38,10 @@ public final class CommandLines {
         Aliases.Translation translated = Aliases.of(arguments);
         List<String> words = translated.arguments();
         CommandLine commandLine = create(environment, words.isEmpty() ? "" : words.get(0));
+        if (words.contains(HelpOptions.ALL)) {
+            setHelp(commandLine, true);
+        }
+        commandLine.setCommandName(SuggestedCommands.typedName());
         if (words.indexOf("sql") == 0) {
             SqlCommand.allowDatabaseNamedToken(commandLine, words);
         }
@@ -57,20 +65,26 @@ public final class CommandLines {
         commandLine.setExecutionExceptionHandler(CommandLines::explain);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setUseSimplifiedAtFiles(true);
+        setHelp(commandLine, false);
         return commandLine;
+    }
+
+    private static void setHelp(CommandLine commandLine, boolean all) {
+        commandLine.setHelpSectionKeys(List.of("help"));
+        commandLine.setHelpSectionMap(Map.of("help", help -> HelpText.of(help.commandSpec(), all)));
     }
 
     /**
      * Returns an option's default from the environment variable named {@code NODE_AGENT_} plus the option's long name,
      * or null if it is unset.
      */
-    private static @org.jspecify.annotations.Nullable String fromEnvironment(
+    private static @Nullable String fromEnvironment(
             ArgSpec argument, Map<String, String> environment) {
         if (!(argument instanceof OptionSpec option) || !option.longestName().startsWith("--")) {
             return null;
         }
         String name = option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
-        return name.equals("HELP") || name.equals("VERSION") ? null : environment.get("NODE_AGENT_" + name);
+        return option.usageHelp() || name.equals("VERSION") ? null : environment.get("NODE_AGENT_" + name);
     }
 
     private static int explain(Exception failure, CommandLine commandLine, CommandLine.ParseResult parsed) {

@@ -7,9 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "completion",
-        description = "Prints a shell completion script. To load it: source <(node-agent completion bash)")
+@Command(name = "completion")
 final class CompletionCommand extends AgentCommand {
     /**
      * The shells for which a completion script can be generated. bash and zsh share one script, which enables zsh's
@@ -27,7 +25,7 @@ final class CompletionCommand extends AgentCommand {
     @Override
     public ExitCode execute() {
         CommandLine root = spec.root().commandLine();
-        out().println(shell == Shell.FISH ? FishCompletion.of(root) : AutoComplete.bash("node-agent", root));
+        out().println(shell == Shell.FISH ? FishCompletion.of(root) : AutoComplete.bash(root.getCommandName(), root));
         return ExitCode.OK;
     }
 }

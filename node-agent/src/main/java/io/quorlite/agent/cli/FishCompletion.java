@@ -1,18 +1,17 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.help.HelpTopic;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Generates the completion script for the fish shell. Does no I/O. */
 final class FishCompletion {
-    private static final String PROGRAM = "node-agent";
-
     private FishCompletion() {}
 
     static String of(CommandLine root) {
-        StringBuilder script = new StringBuilder("# node-agent fish completion\n");
-        script.append("complete -c " + PROGRAM + " -f\n");
+        StringBuilder script = new StringBuilder("# " + root.getCommandName() + " fish completion\n");
+        script.append("complete -c " + root.getCommandName() + " -f\n");
         root.getSubcommands().forEach((name, command) -> {
             if (command.getCommandSpec().usageMessage().hidden()) {
                 return;
@@ -30,7 +29,7 @@ final class FishCompletion {
 
     private static void subcommand(StringBuilder script, String when, CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
-        line(script, when, "-a " + spec.name(), spec.usageMessage().description());
+        line(script, spec, when, "-a " + spec.name(), HelpTopic.of(spec).summary());
     }
 
     private static void options(StringBuilder script, String when, CommandSpec spec) {
@@ -42,13 +41,13 @@ final class FishCompletion {
             if (option.arity().max() > 0) {
                 names.append(" -r -F"); // fish flags: the option requires a value (-r), which may be a file name (-F)
             }
-            line(script, when, names.toString().strip(), option.description());
+            line(script, spec, when, names.toString().strip(), option.description());
         }
     }
 
-    private static void line(StringBuilder script, String when, String what, String[] description) {
+    private static void line(StringBuilder script, CommandSpec spec, String when, String what, String... description) {
         script.append("complete -c ")
-                .append(PROGRAM)
+                .append(spec.root().name())
                 .append(" -n '")
                 .append(when)
                 .append("' ")

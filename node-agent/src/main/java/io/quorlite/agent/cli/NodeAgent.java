@@ -11,7 +11,9 @@ import io.quorlite.agent.cli.cluster.MemberCommands;
 import io.quorlite.agent.cli.cluster.MembersCommand;
 import io.quorlite.agent.cli.cluster.TokenCommands;
 import io.quorlite.agent.cli.cluster.UpgradeCommand;
-import io.quorlite.agent.cli.common.VersionProvider;
+import io.quorlite.agent.cli.common.HelpOptions;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cli.data.CompactCommand;
 import io.quorlite.agent.cli.data.DefragCommand;
 import io.quorlite.agent.cli.data.EventsCommand;
 import io.quorlite.agent.cli.data.KvCommand;
@@ -36,57 +38,56 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Mixin;
 
-/** The root {@code node-agent} command. Its subcommands are listed in the order in which users typically need them. */
-@Command(
-        name = "node-agent",
-        description = "Runs and manages a node of Quorlite, a replicated datastore with an etcd v3 API.",
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class,
-        synopsisSubcommandLabel = "COMMAND")
+/**
+ * The root {@code node-agent} command. The help groups its subcommands by their packages, and keeps the order of this
+ * class's list.
+ */
+@Command(name = SuggestedCommands.PROGRAM)
 public final class NodeAgent {
     private static final List<Sub> COMMANDS = List.of(
             new Sub("demo", DemoCommand.class),
             new Sub("init", InitCommand.class),
-            new Sub("add-node", TokenCommands.AddNode.class),
             new Sub("join", JoinCommand.class),
-            new Sub("token", TokenCommands.Token.class),
-            new Sub("status", StatusCommand.class),
-            new Sub("top", TopCommand.class),
-            new Sub("ui", UiCommand.class),
-            new Sub("members", MembersCommand.class),
-            new Sub("leave", LeaveCommand.class),
-            new Sub("remove-node", MemberCommands.RemoveNode.class),
-            new Sub("promote", MemberCommands.Promote.class),
-            new Sub("demote", MemberCommands.Demote.class),
-            new Sub("move-leader", MemberCommands.MoveLeader.class),
-            new Sub("drain", MemberCommands.Drain.class),
-            new Sub("undrain", MemberCommands.Undrain.class),
-            new Sub("weight", MemberCommands.Weight.class),
-            new Sub("events", EventsCommand.class),
-            new Sub("kv", KvCommand.class),
-            new Sub("sql", SqlCommand.class),
-            new Sub("quota", QuotaCommand.class),
-            new Sub("compact", MemberCommands.Compact.class),
-            new Sub("defrag", DefragCommand.class),
+            new Sub("run", RunCommand.class),
             new Sub("start", LifecycleCommands.Start.class),
             new Sub("stop", LifecycleCommands.Stop.class),
             new Sub("restart", LifecycleCommands.Restart.class),
             new Sub("reset", ResetCommand.class),
-            new Sub("certs", CertsCommand.class),
-            new Sub("backup", BackupCommand.class),
-            new Sub("restore", RestoreCommand.class),
-            new Sub("import", ImportCommand.class),
-            new Sub("export", ExportCommand.class),
-            new Sub("recover", RecoverCommand.class),
-            new Sub("upgrade", UpgradeCommand.class),
-            new Sub("run", RunCommand.class),
-            new Sub("monitoring", MonitoringCommand.class),
-            new Sub("inspect", InspectCommand.class),
-            new Sub("sysinfo", SysinfoCommand.class),
             new Sub("config", ConfigCommand.class),
+            new Sub("sysinfo", SysinfoCommand.class),
             new Sub("install", ServiceCommands.Install.class),
             new Sub("uninstall", ServiceCommands.Uninstall.class),
+            new Sub("add-node", TokenCommands.AddNode.class),
+            new Sub("token", TokenCommands.Token.class),
+            new Sub("members", MembersCommand.class),
+            new Sub("leave", LeaveCommand.class),
+            new Sub("remove-node", MemberCommands.RemoveNode.class),
+            new Sub("drain", MemberCommands.Drain.class),
+            new Sub("undrain", MemberCommands.Undrain.class),
+            new Sub("move-leader", MemberCommands.MoveLeader.class),
+            new Sub("promote", MemberCommands.Promote.class),
+            new Sub("demote", MemberCommands.Demote.class),
+            new Sub("weight", MemberCommands.Weight.class),
+            new Sub("certs", CertsCommand.class),
+            new Sub("upgrade", UpgradeCommand.class),
+            new Sub("status", StatusCommand.class),
+            new Sub("top", TopCommand.class),
+            new Sub("ui", UiCommand.class),
+            new Sub("monitoring", MonitoringCommand.class),
+            new Sub("inspect", InspectCommand.class),
+            new Sub("kv", KvCommand.class),
+            new Sub("sql", SqlCommand.class),
+            new Sub("quota", QuotaCommand.class),
+            new Sub("events", EventsCommand.class),
+            new Sub("compact", CompactCommand.class),
+            new Sub("defrag", DefragCommand.class),
+            new Sub("backup", BackupCommand.class),
+            new Sub("restore", RestoreCommand.class),
+            new Sub("recover", RecoverCommand.class),
+            new Sub("import", ImportCommand.class),
+            new Sub("export", ExportCommand.class),
             new Sub("completion", CompletionCommand.class),
             new Sub("docs", DocsCommand.class),
             new Sub("version", VersionCommand.class),
@@ -94,7 +95,10 @@ public final class NodeAgent {
             new Sub("help", HelpCommand.class));
 
     /** The commands that describe other commands and so need the complete parser. */
-    private static final Set<String> NEED_ALL_SUBCOMMANDS = Set.of("help", "completion", "docs");
+    private static final Set<String> NEED_ALL_SUBCOMMANDS = Set.of("help", "completion");
+
+    @Mixin
+    final HelpOptions help = new HelpOptions();
 
     private record Sub(String name, Class<?> type) {}
 

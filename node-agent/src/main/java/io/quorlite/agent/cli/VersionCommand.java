@@ -9,7 +9,7 @@ import io.quorlite.agent.support.error.ExitCode;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-@Command(name = "version", description = "Shows this binary's version and the etcd version that it reports to clients.")
+@Command(name = "version")
 final class VersionCommand extends AgentCommand {
     @Override
     public ExitCode execute() {

@@ -22,8 +22,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "warm-up",
-        hidden = true,
-        description = "Performs a short training run for the JVM's CDS archive or AOT cache.")
+        hidden = true)
 final class WarmUpCommand extends AgentCommand {
     @Option(
             names = "--rehearse",

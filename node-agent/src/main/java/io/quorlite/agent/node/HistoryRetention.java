@@ -14,9 +14,6 @@ import java.util.List;
 record HistoryRetention(Duration time, long revisions) {
     static final HistoryRetention ALL = new HistoryRetention(Duration.ZERO, 0);
 
-    /** The configuration keys that the retention is read from. */
-    static final List<SettingKey> KEYS = List.of(SettingKey.COMPACTION_MODE, SettingKey.COMPACTION_RETENTION);
-
     private static final Duration TIME_MAX = Duration.ofDays(366);
 
     /**

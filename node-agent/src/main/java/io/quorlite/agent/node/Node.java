@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -174,7 +175,7 @@ final class Node implements AutoCloseable {
         RunningConfiguration running = new RunningConfiguration(
                 configuration,
                 reloader,
-                reloadableSettings(
+                liveSettings(
                         store,
                         server,
                         security,
@@ -226,8 +227,8 @@ final class Node implements AutoCloseable {
                 "service.version", node.version());
     }
 
-    /** Returns the settings that can change without a restart, each with the action that applies it. */
-    private static Map<SettingKey, Consumer<Configuration>> reloadableSettings(
+    /** Returns the action that applies a {@linkplain SettingKey.Change#LIVE live} setting to the running node. */
+    private static BiConsumer<SettingKey, Configuration> liveSettings(
             Datastore store,
             EtcdServer server,
             @Nullable Security security,
@@ -236,30 +237,29 @@ final class Node implements AutoCloseable {
             AutoCompaction compaction,
             Registration registration,
             Path dataDirectory) {
-        Map<SettingKey, Consumer<Configuration>> changeable = new EnumMap<>(SettingKey.class);
-        changeable.put(SettingKey.LOG_LEVEL, AgentLogging::setLevel);
-        changeable.put(SettingKey.LOG_FORMAT, AgentLogging::setFormat);
-        changeable.put(SettingKey.ROLE, settings -> registration.settings(settings));
-        changeable.put(SettingKey.FAILURE_DOMAIN, settings -> registration.settings(settings));
-        changeable.put(SettingKey.QUOTA, settings -> store.quotaBytes(settings.size(SettingKey.QUOTA)));
-        changeable.put(SettingKey.SQL_QUOTA, settings -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings)));
-        if (security != null) {
-            changeable.put(SettingKey.TLS_SAN, settings -> security.extraNames(ExtraNames.of(settings)));
-        }
-        for (SettingKey key : UsageSettings.KEYS) {
-            changeable.put(key, settings -> UsageSettings.of(settings).applyTo(server.usage()));
-        }
-        for (SettingKey key : HistoryRetention.KEYS) {
-            changeable.put(key, settings -> compaction.retention(HistoryRetention.of(settings)));
-        }
-        Consumer<Configuration> backups = settings -> {
-            backupScheduler.settings(BackupSettings.of(settings, dataDirectory));
-            continuous.settings(settings);
+        return (key, settings) -> {
+            switch (key) {
+                case LOG_LEVEL -> AgentLogging.setLevel(settings);
+                case LOG_FORMAT -> AgentLogging.setFormat(settings);
+                case ROLE, FAILURE_DOMAIN -> registration.settings(settings);
+                case QUOTA -> store.quotaBytes(settings.size(key));
+                case SQL_QUOTA -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings));
+                case USAGE_COUNTERS, SLOW_REQUEST_THRESHOLD -> UsageSettings.of(settings).applyTo(server.usage());
+                case COMPACTION_MODE, COMPACTION_RETENTION -> compaction.retention(HistoryRetention.of(settings));
+                case TLS_SAN -> {
+                    if (security != null) {
+                        security.extraNames(ExtraNames.of(settings));
+                    }
+                }
+                default -> {
+                    if (!key.path().startsWith("backup.")) {
+                        throw new IllegalStateException("the live setting " + key.path() + " has no action");
+                    }
+                    backupScheduler.settings(BackupSettings.of(settings, dataDirectory));
+                    continuous.settings(settings);
+                }
+            }
         };
-        Stream.of(BackupSettings.KEYS, ContinuousSettings.KEYS, S3Settings.KEYS)
-                .flatMap(List::stream)
-                .forEach(key -> changeable.put(key, backups));
-        return changeable;
     }
 
     private static <T extends AutoCloseable> T register(Deque<AutoCloseable> components, T part) {

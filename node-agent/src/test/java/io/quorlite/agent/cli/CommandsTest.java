@@ -131,7 +131,7 @@ class CommandsTest {
 
         CommandLine all = CommandLines.create(Map.of());
         assertThat(out.toString().lines())
-                .contains("## restore", "## backup create", "## Global options")
+                .contains("## restore", "### backup create", "## Global options")
                 .containsAll(all.getSubcommands().entrySet().stream()
                         .filter(sub ->
                                 !sub.getValue().getCommandSpec().usageMessage().hidden())
@@ -393,13 +393,10 @@ class CommandsTest {
                 List<String> whole = new ArrayList<>(path);
                 whole.add(name);
                 List<String> line = new ArrayList<>(whole);
-                line.add("--help");
+                line.add("--help-all");
                 assertThat(run(Map.of(), line.toArray(String[]::new)))
                         .as(String.join(" ", line))
                         .isZero();
-                assertThat(sub.getCommandSpec().usageMessage().description())
-                        .as("what " + String.join(" ", whole) + " is for")
-                        .isNotEmpty();
                 requireHelp(sub, whole);
             }
         });

@@ -2,11 +2,14 @@ package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.agent.cli.help.ReferencePage;
 import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Compares the generated parts of the manual with the code. With {@code -Ddocs.update=true}, rewrites them first. */
@@ -14,33 +17,37 @@ import org.junit.jupiter.api.Test;
 class ReferencePagesTest {
     private static final Path DOCS = Path.of("..", "docs", "reference");
     private static final String BEGIN =
-            "<!-- BEGIN settings: generated from Key by ReferencePagesTest. Do not edit: see CONTRIBUTING.md. -->";
+            "<!-- BEGIN settings: generated from SettingKey by ReferencePagesTest. Do not edit: see CONTRIBUTING.md. -->";
     private static final String END = "<!-- END settings -->";
     private static final String REGENERATE = "./mvnw -B -q -pl node-agent -am package -Dtest=ReferencePagesTest"
             + " -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.update=true";
 
     @Test
-    void cliReferenceMatchesCommands() throws IOException {
-        assertUpToDate(DOCS.resolve("cli-reference.md"), CliReference.page());
+    void cliReferenceIsTheOutputOfDocs() throws IOException {
+        StringWriter out = new StringWriter();
+
+        int exitCode = CommandLines.execute(
+                Map.of("NODE_AGENT_OUTPUT", "wide"), parser -> parser.setOut(new PrintWriter(out)), "docs");
+
+        assertThat(exitCode).isZero();
+        assertUpToDate(DOCS.resolve("cli-reference.md"), out.toString());
     }
 
     @Test
-    void settingsTableMatchesKeys() throws IOException, ReflectiveOperationException {
+    void settingsTableMatchesKeys() throws IOException {
         Path page = DOCS.resolve("configuration.md");
         String text = Files.readString(page);
         assertThat(text).as("the markers in %s", page).containsSubsequence(BEGIN, END);
         String before = text.substring(0, text.indexOf(BEGIN));
         String after = text.substring(text.indexOf(END));
 
-        assertUpToDate(page, before + BEGIN + "\n\n" + SettingsReference.table() + "\n\n" + after);
+        assertUpToDate(page, before + BEGIN + "\n\n" + ReferencePage.settings() + "\n\n" + after);
     }
 
     @Test
     void escapesMarkupInTextButOnlyPipesInCode() {
-        List<String> cells = List.of(Markdown.code("<a|b>*"), Markdown.text("<a|b> log.* _c_ NO_COLOR"));
-
-        assertThat(Markdown.table(List.of("A", "B"), List.of(cells)))
-                .endsWith("\n| `<a\\|b>*` | \\<a\\|b> log.\\* \\_c\\_ NO_COLOR |");
+        assertThat(ReferencePage.of(CommandLines.create(Map.of()).getCommandSpec()))
+                .contains("| `on\\|off` |", "else \\~/.local/share", "or \\* for all", "the NO_COLOR environment");
     }
 
     private static void assertUpToDate(Path page, String generated) throws IOException {

@@ -10,27 +10,27 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** The settings in effect in a running node, which can be reloaded without a restart. Thread-safe. */
 public final class RunningConfiguration {
     private final Supplier<Configuration> reloader;
-    private final Map<SettingKey, Consumer<Configuration>> reloadable;
+    private final BiConsumer<SettingKey, Configuration> apply;
     private final EnumMap<SettingKey, Setting> effective = new EnumMap<>(SettingKey.class);
 
     /**
      * Creates the running configuration from the configuration that the node started with.
      *
      * @param reloader rereads the configuration as at startup, and throws if it is invalid
-     * @param reloadable the settings that can change without a restart, each with the action that applies it
+     * @param apply applies a {@linkplain SettingKey.Change#LIVE live} setting from the reloaded configuration
      */
     public RunningConfiguration(
             Configuration started,
             Supplier<Configuration> reloader,
-            Map<SettingKey, Consumer<Configuration>> reloadable) {
+            BiConsumer<SettingKey, Configuration> apply) {
         this.reloader = reloader;
-        this.reloadable = new EnumMap<>(reloadable);
+        this.apply = apply;
         for (SettingKey key : SettingKey.values()) {
             effective.put(key, started.get(key));
         }
@@ -53,7 +53,7 @@ public final class RunningConfiguration {
     }
 
     /**
-     * Rereads the configuration and applies the reloadable settings. Other changed settings are reported on every
+     * Rereads the configuration and applies the live settings. Other changed settings are reported on every
      * reload until the node restarts.
      *
      * @throws AgentException if a setting is invalid; settings that were applied before it stay in effect
@@ -76,11 +76,10 @@ public final class RunningConfiguration {
     }
 
     private State changed(SettingKey key, Setting setting, Configuration next) {
-        Consumer<Configuration> apply = reloadable.get(key);
-        if (apply == null) {
+        if (key.change() != SettingKey.Change.LIVE) {
             return State.NEEDS_RESTART;
         }
-        apply.accept(next);
+        apply.accept(key, next);
         effective.put(key, setting);
         return State.APPLIED;
     }

@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
 /** {@code backup}: creates, verifies, lists, prunes and schedules single-file backups of the cluster's data. */
 @Command(
         name = "backup",
-        description = "Creates, verifies, lists, prunes and schedules single-file backups of the cluster's data.",
         subcommands = {
             BackupCreateCommand.class,
             BackupCommand.Verify.class,
@@ -45,7 +44,7 @@ public final class BackupCommand extends GroupCommand {
 
     private static final int DATABASES_NAMED = 3;
 
-    @Command(name = "verify", description = "Verifies the checksum and every record of a backup or an etcd snapshot.")
+    @Command(name = "verify")
     static final class Verify extends AgentCommand {
         @Parameters(paramLabel = "SOURCE", description = "The backup: a file or an s3:// URL.")
         @SuppressWarnings("NullAway.Init") // injected by picocli

@@ -55,15 +55,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code backup create}: fetches a backup from a running node, verifies it, and stores it in a file or in S3. */
-@Command(
-        name = "create",
-        description = {
-            "Creates an online backup from a running node: all keys with their history, leases, and"
-                    + " SQL databases. Unless it is compressed or encrypted, the backup is a SQLite database. It gets"
-                    + " its final name only after it is complete and verified.",
-            "Without --include-ca, the backup omits the cluster's certificates, private keys and join tokens. It"
-                    + " contains client data as it was stored, including any secrets, so protect the file accordingly."
-        })
+@Command(name = "create")
 final class BackupCreateCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofHours(1);
     private static final String STORED = "backup";

@@ -12,12 +12,7 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 
 /** {@code backup drill}: makes a node prove the continuous backup now. */
-@Command(
-        name = "drill",
-        description = {
-            "Proves the continuous backup: the node restores the latest state into a temporary directory, and compares its hash with the live store's.",
-            "For regular drills on a follower, set backup.continuous.drill."
-        })
+@Command(name = "drill")
 final class BackupDrillCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofHours(6);
 

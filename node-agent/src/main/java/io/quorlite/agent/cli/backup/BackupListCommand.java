@@ -33,10 +33,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code backup list}: lists the backups in a directory or an S3 prefix. */
-@Command(
-        name = "list",
-        description = "Lists the backups in a directory or an S3 prefix, and detects truncated ones. Use 'verify' for a"
-                + " full check.")
+@Command(name = "list")
 final class BackupListCommand extends AgentCommand {
     @Parameters(
             paramLabel = "LOCATION",

@@ -40,13 +40,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code backup prune}: deletes old backups. */
-@Command(
-        name = "prune",
-        description = {
-            "Deletes old scheduled backups and keeps the newest ones.",
-            "Every backup that is kept is verified first, which downloads a backup in S3. A corrupt backup does not count towards"
-                    + " --keep and is not deleted. Other files are not touched."
-        })
+@Command(name = "prune")
 final class BackupPruneCommand extends AgentCommand {
     @Parameters(
             paramLabel = "LOCATION",

@@ -25,14 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code backup schedule}: shows and sets the schedule of automatic backups. */
-@Command(
-        name = "schedule",
-        description = {
-            "Shows the backup schedule, the latest scheduled backup and any failure. With arguments,"
-                    + " changes the schedule for all nodes.",
-            "One node, preferably a follower, creates the backups for the whole cluster. It stores"
-                    + " them in its own backup.directory, which may be s3://BUCKET/PREFIX."
-        })
+@Command(name = "schedule")
 final class BackupScheduleCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -118,7 +111,7 @@ final class BackupScheduleCommand extends AgentCommand {
     }
 
     private void line(String label, String text) {
-        out().println(String.format("%-8s", label) + SuggestedCommands.withNodeOptions(text, global, false));
+        out().println(String.format("%-8s", label) + hint(text));
     }
 
     private static String interval(Schedule schedule) {

@@ -18,16 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code export}: copies all keys of this cluster into an empty etcd. */
-@Command(
-        name = "export",
-        description = {
-            "Copies all keys of this cluster into an empty etcd, and verifies the copy. With"
-                    + " --prefix, copies only the keys with that prefix, and etcd must have no such keys. This"
-                    + " cluster is not changed. Lease TTLs restart.",
-            "An interrupted export resumes when it is run again. You can export while the API servers"
-                    + " still write to this cluster, then stop them and export again to copy the remaining"
-                    + " changes."
-        })
+@Command(name = "export")
 public final class ExportCommand extends AgentCommand {
     @Option(
             names = "--to",

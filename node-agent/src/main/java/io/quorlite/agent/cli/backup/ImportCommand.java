@@ -29,16 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code import}: copies all keys of another store into this empty cluster. */
-@Command(
-        name = "import",
-        description = {
-            "Copies all keys of another store into this cluster, which must be empty, and verifies"
-                    + " the copy. The source can be a running etcd, k8s-dqlite or kine, an etcd snapshot file,"
-                    + " or kine's SQLite file (server/db/state.db in k3s). The source is not changed. Lease"
-                    + " TTLs restart. The revision ends above the source's, so that running clients relist.",
-            "An interrupted import resumes when it is run again. You can import while the API servers"
-                    + " still write to the source, then stop them and import again to copy the remaining" + " changes."
-        })
+@Command(name = "import")
 public final class ImportCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(60);
 
@@ -149,9 +140,9 @@ public final class ImportCommand extends AgentCommand {
         if (behind > 0) {
             long bump = behind + BackupFiles.REVISIONS_SKIPPED;
             boolean clockSuffices = comparison.revision() < BackupFiles.REVISIONS_SKIPPED;
-            steps.say("    node-agent backup create -f moved.db" + global.dataDirOption());
-            steps.say("    node-agent restore moved.db --yes" + global.dataDirOption()
-                    + (clockSuffices ? "" : " --bump-revision " + bump));
+            steps.say(hint("    node-agent backup create -f moved.db" + global.dataDirOption()));
+            steps.say(hint("    node-agent restore moved.db --yes" + global.dataDirOption()
+                    + (clockSuffices ? "" : " --bump-revision " + bump)));
         }
     }
 }

@@ -264,7 +264,7 @@ final class PartialRestoreSteps {
             command.out().println(file);
         }
         // the path comes last, so that the node's options are not inserted into it
-        return SuggestedCommands.withNodeOptions("To undo this restore: node-agent restore", command.global, false)
+        return command.hint("To undo this restore: node-agent restore")
                 + " --undo " + SuggestedCommands.quoted(file.toString());
     }
 

@@ -47,8 +47,6 @@ import picocli.CommandLine.Option;
 /** {@code recover}: disaster recovery after the quorum has been lost permanently, or all addresses have changed. */
 @Command(
         name = "recover",
-        description =
-                "Recovers a cluster whose quorum is lost permanently, or whose addresses have all changed, or returns it to etcd.",
         subcommands = {
             RecoverCommand.Inspect.class,
             RecoverCommand.ForceSingle.class,
@@ -83,10 +81,7 @@ public final class RecoverCommand extends GroupCommand {
         }
     }
 
-    @Command(
-            name = "inspect",
-            description = "Shows the last Raft log position of this stopped node. Use -o json to produce the input"
-                    + " for 'force-single --position' on another host.")
+    @Command(name = "inspect")
     static final class Inspect extends AgentCommand {
         @Override
         public ExitCode execute() throws Exception {
@@ -127,19 +122,7 @@ public final class RecoverCommand extends GroupCommand {
         return table;
     }
 
-    @Command(
-            name = "force-single",
-            description = {
-                "Creates a new single-node cluster from the data of this stopped node, replacing the old"
-                        + " cluster. The new cluster rejects the other old members; they must rejoin with a token.",
-                "An old member that reaches this node at startup detects that its cluster was replaced,"
-                        + " and stops. Members that cannot reach it, run an older version or run without TLS cannot"
-                        + " detect that: a quorum of them can continue as the old cluster and accept writes that"
-                        + " the new cluster never sees (split brain). Reset each old member before it starts again;"
-                        + " the commands are printed at the end.",
-                "Compare all replicas first: stop the surviving nodes, then pass their data directories"
-                        + " with --compare, or their output of 'recover inspect -o json' with --position."
-            })
+    @Command(name = "force-single")
     static final class ForceSingle extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -299,18 +282,18 @@ public final class RecoverCommand extends GroupCommand {
             List<Member> leftBehind = position.members().stream()
                     .filter(member -> member.id() != position.memberId())
                     .toList();
-            progress.say(retirementInstructions(leftBehind));
+            progress.say(hint(retirementInstructions(leftBehind)));
             String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
             if (!target.isEmpty()) {
-                progress.say("The continuous backup in " + target
+                progress.say(hint("The continuous backup in " + target
                         + " continues as a new timeline. The old one may have later changes of the"
-                        + " other members: node-agent backup list " + target + global.dataDirOption());
+                        + " other members: node-agent backup list " + target + global.dataDirOption()));
             }
             if (folder.isInitialised()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
-                progress.say("To add each other node again, run here: node-agent add-node" + global.dataDirOption()
-                        + "; then: " + Suggestion.on("that node", "join --reset <token>"));
+                progress.say(hint("To add each other node again, run here: node-agent add-node" + global.dataDirOption()
+                        + "; then: " + Suggestion.on("that node", "join --reset <token>")));
                 progress.say("Clients over TCP need the new certificate in "
                         + folder.pki().resolve("client.crt"));
             } else {

@@ -5,6 +5,7 @@ import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.common.BackupSource;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
@@ -47,18 +48,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code restore}: loads a backup into the running cluster, or creates a new cluster from it. */
-@Command(
-        name = "restore",
-        description = {
-            "Restores the cluster's data from a backup. Writes made after the backup are lost; a copy"
-                    + " of the previous data is kept.",
-            "If the node is running, all nodes of its cluster load the backup at the same time and" + " keep running.",
-            "If the node is stopped, it becomes the only member of a new cluster and is started; the"
-                    + " other nodes rejoin with a token. It keeps its name and addresses. If no node exists"
-                    + " yet, the name and addresses are chosen as for 'init'.",
-            "With --prefix, --namespace or --database, only that part is restored, as ordinary new"
-                    + " writes to the running cluster."
-        })
+@Command(name = "restore")
 public final class RestoreCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -313,24 +303,24 @@ public final class RestoreCommand extends AgentCommand {
         String id = StatusTable.shortId(status.clusterId());
         progress.say("Cluster " + id + " is ready, with one node.");
         if (!restore.others().isEmpty()) {
-            progress.say("The old cluster's other members must not start with their old data: a quorum of them"
+            progress.say(hint("The old cluster's other members must not start with their old data: a quorum of them"
                     + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
-                    + Suggestion.on("each of them", "reset --yes"));
+                    + Suggestion.on("each of them", "reset --yes")));
         }
         ca.outcome(folder).forEach(progress::say);
         continuation.outcome().forEach(progress::say);
         if (aside != null) {
-            progress.say("To return to the old data: node-agent stop" + global.dataDirOption()
-                    + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside));
+            progress.say(hint("To return to the old data: node-agent stop" + global.dataDirOption()
+                    + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside)));
         }
         if (token == null) {
-            progress.say("To add each other node, run here: node-agent add-node" + global.dataDirOption() + "; then: "
-                    + Suggestion.on("that node", "join --reset <token>"));
+            progress.say(hint("To add each other node, run here: node-agent add-node" + global.dataDirOption() + "; then: "
+                    + Suggestion.on("that node", "join --reset <token>")));
         } else {
             progress.say("Run this on each other host (valid "
                     + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + token.uses() + " times):");
             progress.say("");
-            progress.say("    node-agent join " + (restore.others().isEmpty() ? "" : "--reset ") + token.token());
+            progress.say("    " + SuggestedCommands.typedName() + " join " + (restore.others().isEmpty() ? "" : "--reset ") + token.token());
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");

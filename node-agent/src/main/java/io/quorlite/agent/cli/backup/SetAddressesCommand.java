@@ -31,14 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code recover set-addresses}: tells a stopped node the new addresses of its cluster's members. */
-@Command(
-        name = "set-addresses",
-        description = {
-            "Gives the members of this stopped node's cluster new addresses, for example after the site's subnet has"
-                    + " changed. All members and data are kept.",
-            "Run it with the same arguments on every node, then start the nodes. The command also changes this node's"
-                    + " listen addresses, and the node renews its certificates when it has started."
-        })
+@Command(name = "set-addresses")
 final class SetAddressesCommand extends AgentCommand {
     private static final List<SettingKey> LISTENERS = List.of(
             SettingKey.LISTEN_CLIENT, SettingKey.LISTEN_ADMIN, SettingKey.LISTEN_METRICS, SettingKey.LISTEN_SQL);
@@ -80,7 +73,7 @@ final class SetAddressesCommand extends AgentCommand {
                                         : " (was " + member.peerAddress() + ")"));
             }
         }
-        progress.say("Run the same command on every other node. " + nextStep(folder));
+        progress.say("Run the same command on every other node. " + hint(nextStep(folder)));
         progress.result("AddressChange", Map.of("type", "result", "members", changed));
         return ExitCode.OK;
     }

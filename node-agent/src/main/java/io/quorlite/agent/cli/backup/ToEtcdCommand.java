@@ -13,13 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code recover to-etcd}: gives the data directory of a stopped {@code etcd} command back to etcd. */
-@Command(
-        name = "to-etcd",
-        description = {
-            "Makes the data directory of this stopped member startable by etcd again, and moves Quorlite's data aside.",
-            "Stop the clients and all members, and run it with the same --data on each member. Then start etcd with"
-                    + " the same command lines."
-        })
+@Command(name = "to-etcd")
 final class ToEtcdCommand extends AgentCommand {
     /** The data with which etcd continues. */
     enum Data {

@@ -34,8 +34,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "certs",
-        description = "Shows, issues, renews and revokes certificates. Nodes automatically renew the certificates in"
-                + " their pki/ directories.",
         subcommands = {
             CertsCommand.Status.class,
             CertsIssueCommand.class,
@@ -49,7 +47,7 @@ public final class CertsCommand extends GroupCommand {
     /** The states in which a certificate from {@code certs issue} needs a renewal. */
     private static final Set<String> DUE = Set.of("expiring", "rotating", "untrusted", "expired");
 
-    @Command(name = "status", description = "Shows the CAs and all unexpired certificates.")
+    @Command(name = "status")
     static final class Status extends AgentCommand {
         @Override
         public ExitCode execute() {
@@ -81,7 +79,7 @@ public final class CertsCommand extends GroupCommand {
             out().print(table);
             RotationStatus rotation = status.rotation();
             if (rotation != null) {
-                out().println(SuggestedCommands.withNodeOptions(rotationText(rotation), global, false));
+                out().println(hint(rotationText(rotation)));
             }
             List<String> due = issued(status, DUE);
             if (!due.isEmpty()) {
@@ -96,7 +94,7 @@ public final class CertsCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "renew", description = "Renews this node's certificates now, without a restart.")
+    @Command(name = "renew")
     static final class Renew extends AgentCommand {
         @Override
         public ExitCode execute() {
@@ -140,10 +138,7 @@ public final class CertsCommand extends GroupCommand {
                 + clients + ".\nUndo: node-agent certs rotate-ca --undo";
     }
 
-    @Command(
-            name = "rotate-ca",
-            description = "Rotates the cluster's CA without downtime: all nodes trust both CAs, then get new"
-                    + " certificates, and then drop the old CA.")
+    @Command(name = "rotate-ca")
     static final class RotateCa extends AgentCommand {
         @Option(names = "--undo", description = "Roll back to the previous CA.")
         boolean undo;
@@ -173,13 +168,12 @@ public final class CertsCommand extends GroupCommand {
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "Certificates", status);
             } else if (status.rotation() != null) {
-                out().println(SuggestedCommands.withNodeOptions(rotationText(status.rotation()), global, false));
+                out().println(hint(rotationText(status.rotation())));
                 List<String> due = issued(status, DUE);
                 if (!due.isEmpty()) {
                     out().println(renewalText(due));
                 }
-                out().println(SuggestedCommands.withNodeOptions(
-                        "Check the progress: node-agent certs status", global, false));
+                out().println(hint("Check the progress: node-agent certs status"));
             }
             return ExitCode.OK;
         }
@@ -202,11 +196,7 @@ public final class CertsCommand extends GroupCommand {
         }
     }
 
-    @Command(
-            name = "revoke",
-            description =
-                    "Revokes the certificates of a node, client or admin, or one certificate. Open connections that use them are"
-                            + " closed within seconds.")
+    @Command(name = "revoke")
     static final class Revoke extends AgentCommand {
         @Parameters(
                 index = "0",
@@ -249,8 +239,8 @@ public final class CertsCommand extends GroupCommand {
                 out().println("revoked the " + (revoked.serial() == null ? "certificates" : "certificate " + name)
                         + " of " + revoked.revoked() + "; its connections will be closed within seconds");
                 if (revoked.member()) {
-                    out().println("The node is still a cluster member. To remove it: node-agent remove-node " + name
-                            + global.dataDirOption());
+                    out().println(hint("The node is still a cluster member. To remove it: node-agent remove-node " + name
+                            + global.dataDirOption()));
                 }
             }
             return ExitCode.OK;

@@ -22,9 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code leave}: removes this node from the cluster and then stops it. */
-@Command(
-        name = "leave",
-        description = "Permanently removes this node from the cluster and stops it. Its data directory is kept.")
+@Command(name = "leave")
 public final class LeaveCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -76,9 +74,9 @@ public final class LeaveCommand extends AgentCommand {
             result.put("dataDir", folder.root().toString());
             Output.machine(out(), global.output, "Leave", result);
         } else if (global.output != OutputForm.QUIET) {
-            out().println(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId())
+            out().println(hint(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId())
                     + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>"
-                    + global.dataDirOption());
+                    + global.dataDirOption()));
         }
     }
 }

@@ -57,15 +57,12 @@ public final class MemberCommands {
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "MemberChange", result);
             } else if (global.output != OutputForm.QUIET) {
-                out().println(SuggestedCommands.withNodeOptions(sentence, global, false));
+                out().println(hint(sentence));
             }
         }
     }
 
-    @Command(
-            name = "remove-node",
-            description = "Permanently removes a node from the cluster, even if it is unreachable. The node stops,"
-                    + " and its data directory is kept.")
+    @Command(name = "remove-node")
     public static final class RemoveNode extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -82,10 +79,7 @@ public final class MemberCommands {
         }
     }
 
-    @Command(
-            name = "promote",
-            description = "Promotes a node to voter and pins it to that role, which turns off"
-                    + " automatic role assignment for it.")
+    @Command(name = "promote")
     public static final class Promote extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -100,10 +94,7 @@ public final class MemberCommands {
         }
     }
 
-    @Command(
-            name = "demote",
-            description = "Demotes a node to a non-voting role and pins it to that role, which turns"
-                    + " off automatic role assignment for it.")
+    @Command(name = "demote")
     public static final class Demote extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -144,9 +135,7 @@ public final class MemberCommands {
         return ExitCode.OK;
     }
 
-    @Command(
-            name = "move-leader",
-            description = "Transfers leadership to another node, or keeps it in a failure domain.")
+    @Command(name = "move-leader")
     public static final class MoveLeader extends MemberCommand {
         @Parameters(
                 index = "0",
@@ -205,10 +194,7 @@ public final class MemberCommands {
         }
     }
 
-    @Command(
-            name = "drain",
-            description = "Drains a node for maintenance: it is neither leader nor voter until you run 'undrain', but"
-                    + " continues to replicate.")
+    @Command(name = "drain")
     public static final class Drain extends MemberCommand {
         @Parameters(
                 index = "0",
@@ -235,7 +221,7 @@ public final class MemberCommands {
         }
     }
 
-    @Command(name = "undrain", description = "Allows a drained node to become a voter again.")
+    @Command(name = "undrain")
     public static final class Undrain extends MemberCommand {
         @Parameters(
                 index = "0",
@@ -252,10 +238,7 @@ public final class MemberCommands {
         }
     }
 
-    @Command(
-            name = "weight",
-            description = "Sets a node's weight. If two nodes are candidates for a role, the one with the lower"
-                    + " weight is preferred.")
+    @Command(name = "weight")
     public static final class Weight extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -271,26 +254,6 @@ public final class MemberCommands {
         public ExitCode execute() {
             Result result = call("POST", node, "/weight", Map.of("weight", weight));
             show(result, result.name() + " has weight " + weight);
-            return ExitCode.OK;
-        }
-    }
-
-    @Command(
-            name = "compact",
-            description = "Compacts the key history up to the current revision and frees its space. Watches and"
-                    + " reads of older revisions then fail.")
-    public static final class Compact extends AgentCommand {
-        record Done(String revision) {}
-
-        @Override
-        public ExitCode execute() {
-            String reply = AdminClients.open(this).call("POST", "/v1/compact", null, timeout(LIMIT));
-            if (global.output.isMachine()) {
-                Output.reply(out(), global.output, "Compaction", reply);
-            } else if (global.output != OutputForm.QUIET) {
-                out().println("compacted up to revision "
-                        + Json.read(reply, Done.class).revision());
-            }
             return ExitCode.OK;
         }
     }

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-@Command(name = "members", description = "Lists the cluster's members.")
+@Command(name = "members")
 public final class MembersCommand extends AgentCommand {
     @Override
     public ExitCode execute() {

@@ -4,6 +4,7 @@ import io.quorlite.agent.admin.api.CreateTokenRequest;
 import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.lifecycle.TokenText;
 import io.quorlite.agent.cli.output.Output;
@@ -32,7 +33,7 @@ public final class TokenCommands {
 
     private TokenCommands() {}
 
-    @Command(name = "add-node", description = "Creates a join token and prints the command to run on the new node.")
+    @Command(name = "add-node")
     public static final class AddNode extends AgentCommand {
         @Option(names = "--ttl", paramLabel = "TIME", description = "How long the token is valid (default: 1h).")
         @Nullable String ttl;
@@ -88,7 +89,7 @@ public final class TokenCommands {
             out().println("Run this on the new node (valid "
                     + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + times + "):");
             out().println();
-            out().println("    node-agent join " + token.token());
+            out().println("    " + SuggestedCommands.typedName() + " join " + token.token());
             out().println();
             out().println("Addresses in the token: " + String.join(", ", token.endpoints()) + "  Token id: "
                     + token.id());
@@ -102,7 +103,6 @@ public final class TokenCommands {
 
     @Command(
             name = "token",
-            description = "Lists, inspects and revokes join tokens.",
             subcommands = {ListTokens.class, Inspect.class, Revoke.class})
     public static final class Token extends GroupCommand {}
 
@@ -122,7 +122,7 @@ public final class TokenCommands {
 
     record ShownTokens(List<Shown> tokens) {}
 
-    @Command(name = "list", description = "Lists the join tokens, without their secrets.")
+    @Command(name = "list")
     static final class ListTokens extends AgentCommand {
         @Override
         public ExitCode execute() {
@@ -151,9 +151,7 @@ public final class TokenCommands {
         }
     }
 
-    @Command(
-            name = "inspect",
-            description = "Decodes a join token without contacting the cluster. The secret is not shown.")
+    @Command(name = "inspect")
     static final class Inspect extends AgentCommand {
         @Parameters(index = "0", paramLabel = "TOKEN", description = "The join token.")
         String text = "";
@@ -183,9 +181,7 @@ public final class TokenCommands {
         }
     }
 
-    @Command(
-            name = "revoke",
-            description = "Revokes a join token. Nodes that have already joined with it remain members.")
+    @Command(name = "revoke")
     static final class Revoke extends AgentCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The token's ID, such as k3x9q2.")
         String id = "";

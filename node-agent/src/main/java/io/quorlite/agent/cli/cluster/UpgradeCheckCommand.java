@@ -22,14 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
-@Command(
-        name = "check",
-        description = {
-            "Checks whether the local node can be upgraded to this binary's version, and reports the"
-                    + " effects and any blockers. Changes nothing.",
-            "Exits with 10 if the versions are incompatible, with 13 if another problem must be fixed"
-                    + " first, and with 12 on warnings."
-        })
+@Command(name = "check")
 final class UpgradeCheckCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(15);
 

@@ -40,11 +40,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "upgrade",
-        description = {
-            "Performs a rolling upgrade of the cluster to this binary's version, without downtime."
-                    + " Without a sub-command, shows the upgrade status and the next step.",
-            "Run 'upgrade run' on each node with the new binary, then run 'upgrade finalize' once."
-        },
         subcommands = {
             UpgradeCheckCommand.class,
             UpgradeCommand.Run.class,
@@ -188,7 +183,7 @@ public final class UpgradeCommand extends AgentCommand {
                     out().println(next(upgradeStatus, global));
                 }
             } catch (AgentException error) {
-                out().println("To see the other nodes' versions: node-agent upgrade");
+                out().println(hint("To see the other nodes' versions: node-agent upgrade"));
             }
         }
     }
@@ -205,13 +200,7 @@ public final class UpgradeCommand extends AgentCommand {
         return folder;
     }
 
-    @Command(
-            name = "run",
-            description = {
-                "Upgrades the local node to this binary. Run it on each host with the new binary. It can"
-                        + " run on all hosts at once: the nodes restart one at a time, the leader last.",
-                "If the node does not become ready with this binary, the previous binary is started again."
-            })
+    @Command(name = "run")
     static final class Run extends BinarySwitchCommand {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
@@ -224,10 +213,7 @@ public final class UpgradeCommand extends AgentCommand {
         }
     }
 
-    @Command(
-            name = "rollback",
-            description = "Rolls the local node back to the binary from before the upgrade, keeping the current"
-                    + " data. Possible only before 'upgrade finalize'.")
+    @Command(name = "rollback")
     static final class Rollback extends BinarySwitchCommand {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
@@ -235,10 +221,7 @@ public final class UpgradeCommand extends AgentCommand {
         }
     }
 
-    @Command(
-            name = "finalize",
-            description = "Enables the new version's features after all nodes have been upgraded. The upgrade"
-                    + " cannot be rolled back afterwards. Run it once, on any node.")
+    @Command(name = "finalize")
     static final class Finalize extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(60);
 

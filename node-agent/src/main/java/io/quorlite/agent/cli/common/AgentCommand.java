@@ -7,7 +7,6 @@ import io.quorlite.agent.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -16,7 +15,6 @@ import picocli.CommandLine.Spec;
  * The base class of the {@code node-agent} CLI commands. It provides the options that all commands share, such as
  * {@code --data-dir} and {@code --output}.
  */
-@Command(mixinStandardHelpOptions = true, versionProvider = VersionProvider.class)
 public abstract class AgentCommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -25,11 +23,17 @@ public abstract class AgentCommand implements Callable<Integer> {
     @Mixin
     public final GlobalOptions global = new GlobalOptions();
 
+    @Mixin
+    final HelpOptions help = new HelpOptions();
+
     @Override
     public final Integer call() throws Exception {
-        if (spec.parent().userObject() instanceof AgentCommand outer) {
-            global.addFrom(outer.global);
+        for (CommandSpec parent = spec.parent(); parent != null; parent = parent.parent()) {
+            if (parent.userObject() instanceof AgentCommand outer) {
+                global.addFrom(outer.global);
+            }
         }
+        global.arguments = spec.root().commandLine().getParseResult().expandedArgs();
         ExitCode exitCode = execute();
         out().flush();
         if (needsOutput()) {
@@ -45,6 +49,11 @@ public abstract class AgentCommand implements Callable<Integer> {
     /** Returns whether the command fails if its output cannot be written. */
     public boolean needsOutput() {
         return true;
+    }
+
+    /** Returns a text whose suggested commands have the name and the node options that the user typed. */
+    public String hint(String text) {
+        return SuggestedCommands.withNodeOptions(text, global, false);
     }
 
     public PrintWriter out() {

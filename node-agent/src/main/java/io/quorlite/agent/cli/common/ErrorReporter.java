@@ -20,10 +20,12 @@ public final class ErrorReporter {
      */
     public static int report(Exception failure, GlobalOptions options, boolean joining, PrintWriter err) {
         AgentException plain = ErrorTranslator.toAgentException(failure);
+        String message = String.valueOf(plain.getMessage());
+        boolean quotesData = plain.code().equals("SQL"); // SQLite's messages may contain names and values
         AgentException error = new AgentException(
                 plain.exitCode(),
                 plain.code(),
-                SuggestedCommands.withNodeOptions(String.valueOf(plain.getMessage()), options, joining),
+                quotesData ? message : SuggestedCommands.withNodeOptions(message, options, joining),
                 SuggestedCommands.withNodeOptions(plain.hint(), options, joining));
         if (options.output.isMachine()) {
             err.println(ErrorJson.of(error));

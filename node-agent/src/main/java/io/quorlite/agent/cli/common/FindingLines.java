@@ -45,7 +45,7 @@ public final class FindingLines {
                     : LABELS.getOrDefault(finding.name(), finding.name());
             command.out()
                     .println(label + ": " + finding.value() + " (" + painted + ")"
-                            + (finding.advice().isEmpty() ? "" : ": " + finding.advice()));
+                            + (finding.advice().isEmpty() ? "" : ": " + command.hint(finding.advice())));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.OutputForm;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -54,6 +55,9 @@ public final class GlobalOptions {
 
     @Option(names = "--yes", description = "Skip confirmation prompts.")
     public boolean yes;
+
+    /** The words of the command line, which a message may quote. */
+    List<String> arguments = List.of();
 
     /**
      * Copies the options that were given to the parent command, as in {@code sql --data-dir DIR list}, unless the

@@ -1,16 +1,18 @@
 package io.quorlite.agent.cli.common;
 
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** A command that has only sub-commands. */
-@Command(mixinStandardHelpOptions = true, versionProvider = VersionProvider.class, synopsisSubcommandLabel = "COMMAND")
 public abstract class GroupCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
+
+    @Mixin
+    final HelpOptions help = new HelpOptions();
 
     @Override
     public void run() {

@@ -9,15 +9,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the user's {@code --data-dir} or {@code --endpoint} to each {@code node-agent} command that an error or hint
- * suggests, so that the pasted command addresses the same node. Commands that {@link Suggestion} marks as meant for
- * another host are left unchanged. Does no I/O.
+ * Adapts each {@code node-agent} command that an error or hint suggests to the user's command line. The command gets
+ * the name that the user typed, and the user's {@code --data-dir} or {@code --endpoint}, so that it addresses the same
+ * node. Commands that {@link Suggestion} marks as meant for another host get only the name. Does no I/O.
  */
 public final class SuggestedCommands {
-    private static final Pattern COMMAND = Pattern.compile(
-            "node-agent ((?:token|certs|config|recover|backup|quota|upgrade) [a-z][a-z-]*|[a-z][a-z-]*)");
+    /** The program's name in the source of all messages, and in machine-readable output. */
+    public static final String PROGRAM = "node-agent";
 
-    private static final Pattern REST_OF_COMMAND = Pattern.compile("^[^;\\n]*?(?=node-agent|;|\\n|$)");
+    /** Matches the program's name and a command, unless they are part of a path or of a longer word. */
+    private static final Pattern COMMAND = Pattern.compile("(?<![\\w/.=-])node-agent (?!node-agent)"
+            + "((?:(?:sql token|token|certs|config|recover|backup|quota|upgrade|events|kv|monitoring) )?[a-z][a-z-]*+)(?![\\w/])");
+
+    private static final Pattern REST_OF_COMMAND = Pattern.compile("^[^;\\n]*?(?= node-agent |;|\\n|$)");
 
     /** The commands that work only on the local host and therefore never get {@code --endpoint}. */
     private static final Set<String> LOCAL = Set.of(
@@ -47,38 +51,52 @@ public final class SuggestedCommands {
 
     private SuggestedCommands() {}
 
+    /** Returns the name under which the user started the program: {@code node-agent} or {@code quorlite}. */
+    public static String typedName() {
+        return System.getProperty("node.agent.name", PROGRAM); // set by the launcher script
+    }
+
     /**
-     * Returns {@code text} with the user's {@code --data-dir} or {@code --endpoint} added to each {@code node-agent}
-     * command that it suggests.
+     * Returns {@code text} with each command that it suggests adapted to the user's command line. The caller must not
+     * pass stored data, such as values or rows. Words that the text quotes from the command line stay unchanged.
      *
      * @param joining whether the message comes from {@code join}; this host then has no node yet, so suggested
      *     commands that query a node are meant for other hosts and are left unchanged
      */
     public static String withNodeOptions(String text, GlobalOptions options, boolean joining) {
-        if ((options.dataDirectory == null && options.endpoint == null) || !text.contains("node-agent ")) {
+        if (!text.contains(PROGRAM + " ")) {
             return text;
         }
-        Matcher command = COMMAND.matcher(text);
-        StringBuilder result = new StringBuilder();
-        while (command.find()) {
+        String name = options.output.isMachine() ? PROGRAM : typedName();
+        return COMMAND.matcher(text).replaceAll(command -> {
             String words = command.group(1);
             String first = words.replaceFirst(" .*", "");
-            Matcher rest = REST_OF_COMMAND.matcher(text.substring(command.end()));
-            boolean alreadyHasNodeOption = rest.find() && rest.group().matches("(?s).*--(data-dir|endpoint) \\S.*");
+            if (!NodeAgent.isCommand(first) || options.arguments.stream().anyMatch(a -> a.contains(command.group()))) {
+                return command.group();
+            }
             boolean local = LOCAL.contains(first);
-            boolean known = NodeAgent.isCommand(first) && !NODE_INDEPENDENT.contains(words) && (local || !joining);
-            boolean here = !Suggestion.isForAnotherHost(text, command.start());
-            String nodeOptions = !alreadyHasNodeOption && known && here ? options(options, local) : "";
-            command.appendReplacement(result, Matcher.quoteReplacement(command.group() + nodeOptions));
-        }
-        return command.appendTail(result).toString();
+            boolean forThisNode = !NODE_INDEPENDENT.contains(words)
+                    && (local || !joining)
+                    && !Suggestion.isForAnotherHost(text, command.start());
+            Matcher rest = REST_OF_COMMAND.matcher(text.substring(command.end()));
+            String added = forThisNode && rest.find() ? missingOptions(rest.group(), options, local) : "";
+            return Matcher.quoteReplacement(name + " " + words + added);
+        });
     }
 
     /**
-     * Returns the user's {@code --endpoint}, TLS and {@code --data-dir} options as text to append to a suggested
-     * command. If {@code local} is set, the command works only on this host and gets only {@code --data-dir}.
+     * Returns the user's {@code --endpoint}, TLS and {@code --data-dir} options that a suggested command lacks. Returns
+     * an empty string if the command already selects another node.
+     *
+     * @param rest the arguments that the suggested command has
+     * @param local whether the command works only on this host, and so gets only {@code --data-dir}
      */
-    private static String options(GlobalOptions options, boolean local) {
+    private static String missingOptions(String rest, GlobalOptions options, boolean local) {
+        boolean hasDirectory = rest.contains("--data-dir ");
+        boolean hasUsersDirectory = options.dataDirectory != null && rest.contains(options.dataDirOption());
+        if (rest.contains("--endpoint ") || (hasDirectory && !hasUsersDirectory)) {
+            return "";
+        }
         StringBuilder text = new StringBuilder();
         if (!local && options.endpoint != null) {
             text.append(" --endpoint ").append(quoted(options.endpoint));
@@ -86,7 +104,7 @@ public final class SuggestedCommands {
                     .append(file("--cert", options.certificate))
                     .append(file("--key", options.key));
         }
-        return text.append(file("--data-dir", options.dataDirectory)).toString();
+        return text + (hasDirectory ? "" : options.dataDirOption());
     }
 
     private static String file(String option, @Nullable Path file) {

@@ -89,7 +89,7 @@ public final class DatabaseCommands {
         }
     }
 
-    @Command(name = "list", description = "Lists the SQL databases.")
+    @Command(name = "list")
     static final class ListAll extends AgentCommand {
         @Override
         public ExitCode execute() {
@@ -112,13 +112,13 @@ public final class DatabaseCommands {
          * may have meant to open a database called "list".
          */
         private void sayHowToOpen(String name) {
-            err().println("To open the database " + name + ":  node-agent sql " + SqlCommand.openArguments(this, name)
-                    + global.dataDirOption());
+            err().println(hint("To open the database " + name + ":  node-agent sql " + SqlCommand.openArguments(this, name)
+                    + global.dataDirOption()));
             err().flush();
         }
     }
 
-    @Command(name = "drop", description = "Deletes an SQL database and all its data, on all nodes.")
+    @Command(name = "drop")
     static final class Drop extends AgentCommand {
         @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
         String name = "";
@@ -140,13 +140,7 @@ public final class DatabaseCommands {
         }
     }
 
-    @Command(
-            name = "import",
-            description = {
-                "Imports a SQLite file into a replicated database, and compares the two table by table."
-                        + " The file is only read and may be in use, but changes made during the import are not"
-                        + " copied."
-            })
+    @Command(name = "import")
     static final class Import extends AgentCommand {
         @Parameters(index = "0", paramLabel = "FILE", description = "The SQLite file.")
         @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -174,8 +168,7 @@ public final class DatabaseCommands {
                 lines.done("copied", summary(tables) + " to the database " + name);
                 transfer.compare();
                 lines.done("compared", summary(tables) + ": identical");
-                lines.say(
-                        "To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption());
+                lines.say(hint("To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption()));
                 lines.result("DatabaseImport", Map.of("database", name, "tables", tables));
                 return ExitCode.OK;
             } catch (AgentException e) {
@@ -224,7 +217,7 @@ public final class DatabaseCommands {
         }
     }
 
-    @Command(name = "export", description = "Exports a consistent snapshot of a database as an ordinary SQLite file.")
+    @Command(name = "export")
     static final class Export extends AgentCommand {
         @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
         String name = "";

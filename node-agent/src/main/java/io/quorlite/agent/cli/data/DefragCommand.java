@@ -28,14 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code defrag}: returns unused database space to the file system. */
-@Command(
-        name = "defrag",
-        description = {
-            "Returns unused database space to the file system, for example after large deletions and"
-                    + " 'node-agent compact'. Reads, writes and watches continue.",
-            "The command can be interrupted at any time, and resumes when it is run again. --timeout"
-                    + " applies to each node (default: 60s)."
-        })
+@Command(name = "defrag")
 public final class DefragCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -79,11 +72,8 @@ public final class DefragCommand extends AgentCommand {
         boolean complete = members.stream().allMatch(Member::complete);
         progress.result("Defragmentation", Map.of("complete", complete, "members", members));
         if (!complete) {
-            progress.say(SuggestedCommands.withNodeOptions(
-                    "Defragmentation is incomplete. Run the command again to resume. To see which nodes are"
-                            + " down: node-agent status",
-                    global,
-                    false));
+            progress.say(hint("Defragmentation is incomplete. Run the command again to resume. To see which nodes are"
+                            + " down: node-agent status"));
         }
         return complete ? ExitCode.OK : ExitCode.DEGRADED;
     }

@@ -30,18 +30,9 @@ import picocli.CommandLine.Option;
 /** {@code events}: manages Kubernetes events, which can fill the store. */
 @Command(
         name = "events",
-        description = "Manages Kubernetes events, which can fill the store.",
         subcommands = EventsCommand.Clean.class)
 public final class EventsCommand extends GroupCommand {
-    @Command(
-            name = "clean",
-            description = {
-                "Deletes all Kubernetes events, or only those that expire soon. Works even if the quota"
-                        + " is exceeded or the disk is full. Other keys, and events that change during the cleanup,"
-                        + " are kept.",
-                "If interrupted, the command can be run again. The next compaction frees the space: API"
-                        + " servers request one every five minutes, and 'node-agent compact' runs one immediately."
-            })
+    @Command(name = "clean")
     static final class Clean extends AgentCommand {
         private static final Duration LIMIT = Duration.ofSeconds(120);
         private static final int KEYS_SHOWN_MAX = 5;
@@ -137,10 +128,7 @@ public final class EventsCommand extends GroupCommand {
                 if (dryRun) {
                     events.all.stream().limit(KEYS_SHOWN_MAX).forEach(event -> out().println("  " + text(event.key())));
                 } else {
-                    out().println(SuggestedCommands.withNodeOptions(
-                            "The next compaction frees their space. To compact now: node-agent compact",
-                            global,
-                            false));
+                    out().println(hint("The next compaction frees their space. To compact now: node-agent compact"));
                 }
             }
         }

@@ -31,7 +31,6 @@ import picocli.CommandLine.Parameters;
 /** {@code kv}: gets, lists and watches etcd keys. It cannot change them. */
 @Command(
         name = "kv",
-        description = "Reads the keys that clients have stored. Non-printable bytes in a key are written as \\xNN.",
         subcommands = {KvCommand.Get.class, KvCommand.Keys.class, KvCommand.Watch.class, KvCommand.StorageVersions.class
         })
 public final class KvCommand extends GroupCommand {
@@ -58,10 +57,7 @@ public final class KvCommand extends GroupCommand {
         return node.call("GET", target.toString(), null, command.timeout(LIMIT));
     }
 
-    @Command(
-            name = "get",
-            description = "Prints a key's value. A file or pipe receives the raw bytes; a terminal shows the value"
-                    + " only if it is text.")
+    @Command(name = "get")
     static final class Get extends AgentCommand {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key to read.")
         String key = "";
@@ -104,9 +100,7 @@ public final class KvCommand extends GroupCommand {
     }
 
     /** {@code kv list}: prints the keys page by page, in constant memory. */
-    @Command(
-            name = "list",
-            description = "Lists keys with the revision of their last change and the size of their value.")
+    @Command(name = "list")
     static final class Keys extends AgentCommand {
         @Parameters(
                 index = "0",
@@ -169,7 +163,7 @@ public final class KvCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "watch", description = "Prints changes to keys as they happen, until Ctrl-C.")
+    @Command(name = "watch")
     static final class Watch extends AgentCommand {
         @Parameters(
                 index = "0",
@@ -220,10 +214,7 @@ public final class KvCommand extends GroupCommand {
         }
     }
 
-    @Command(
-            name = "storage-versions",
-            description = "Counts Kubernetes objects by the API version in which they are stored. Objects in a"
-                    + " version that the next Kubernetes release drops must be rewritten before the upgrade.")
+    @Command(name = "storage-versions")
     static final class StorageVersions extends AgentCommand {
         @Parameters(
                 index = "0",

@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
 /** {@code quota}: manages the quotas of key prefixes. */
 @Command(
         name = "quota",
-        description = "Limits the bytes, keys and writes per second of a key prefix.",
         subcommands = {QuotaCommand.SetLimits.class, QuotaCommand.ListAll.class, QuotaCommand.Remove.class})
 public final class QuotaCommand extends GroupCommand {
     private static final Duration CALL = Duration.ofSeconds(30);
@@ -49,7 +48,7 @@ public final class QuotaCommand extends GroupCommand {
                 out().print(text);
             }
             out().flush();
-            list.warnings().forEach(warning -> err().println("Warning: " + warning));
+            list.warnings().forEach(warning -> err().println("Warning: " + hint(warning)));
             return ExitCode.OK;
         }
     }
@@ -69,10 +68,7 @@ public final class QuotaCommand extends GroupCommand {
         return table.toString();
     }
 
-    @Command(
-            name = "set",
-            description =
-                    "Sets the quota of a prefix for the whole cluster. Limits that are not given stay as they are.")
+    @Command(name = "set")
     static final class SetLimits extends Call {
         @Parameters(index = "0", paramLabel = "PREFIX", description = PREFIX)
         String prefix = "";
@@ -123,7 +119,7 @@ public final class QuotaCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "list", description = "Lists the quotas and their usage.")
+    @Command(name = "list")
     static final class ListAll extends Call {
         @Override
         public ExitCode execute() {
@@ -132,7 +128,7 @@ public final class QuotaCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "remove", description = "Removes the quota of a prefix. Its keys stay.")
+    @Command(name = "remove")
     static final class Remove extends Call {
         @Parameters(index = "0", paramLabel = "PREFIX", description = PREFIX)
         String prefix = "";

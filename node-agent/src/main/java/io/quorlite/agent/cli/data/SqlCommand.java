@@ -32,13 +32,6 @@ import picocli.CommandLine.Parameters;
 /** {@code sql}: an SQL shell for a replicated database, or for read-only queries over the key space. */
 @Command(
         name = "sql",
-        description = {
-            "Runs SQL statements from an interactive prompt, a pipe, or -c. '.help' lists the shell's" + " commands.",
-            "With DATABASE: opens one of the cluster's SQL databases, from any node. --create creates"
-                    + " it if it does not exist.",
-            "With --kv: queries the key space as the tables 'kv' and 'history'. The tables are a"
-                    + " local copy, made on first use, so statements neither change nor block the store."
-        },
         subcommands = {
             DatabaseCommands.ListAll.class,
             DatabaseCommands.Import.class,
@@ -102,7 +95,7 @@ public final class SqlCommand extends AgentCommand {
     /** Keeps {@code sql token} opening a database of that name, as in release 0.2, unless a sub-command or a help option follows. */
     public static void allowDatabaseNamedToken(CommandLine root, List<String> words) {
         int next = words.indexOf("token") + 1;
-        if (next > 0 && (next == words.size() || !words.get(next).matches("create|list|revoke|-h|--help"))) {
+        if (next > 0 && (next == words.size() || !words.get(next).matches("create|list|revoke|-h|--help|--help-all"))) {
             Objects.requireNonNull(root.getSubcommands().get("sql"))
                     .getCommandSpec()
                     .removeSubcommand("token");

@@ -24,7 +24,6 @@ import picocli.CommandLine.Parameters;
 /** {@code sql token}: manages the bearer tokens of SQL clients. */
 @Command(
         name = "token",
-        description = "Creates, lists and revokes bearer tokens for SQL over HTTP.",
         subcommands = {SqlTokenCommand.Create.class, SqlTokenCommand.ListAll.class, SqlTokenCommand.Revoke.class})
 final class SqlTokenCommand extends GroupCommand {
     private static final Duration CALL = Duration.ofSeconds(30);
@@ -33,7 +32,7 @@ final class SqlTokenCommand extends GroupCommand {
         return token.readOnly() ? "read-only" : "read-write";
     }
 
-    @Command(name = "create", description = "Creates a token for one SQL database, and prints it once.")
+    @Command(name = "create")
     static final class Create extends AgentCommand {
         @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
         String database = "";
@@ -76,7 +75,7 @@ final class SqlTokenCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "list", description = "Lists the SQL tokens, without their secrets.")
+    @Command(name = "list")
     static final class ListAll extends AgentCommand {
         @Override
         public ExitCode execute() {
@@ -103,7 +102,7 @@ final class SqlTokenCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "revoke", description = "Revokes an SQL token. Its open transactions cannot commit.")
+    @Command(name = "revoke")
     static final class Revoke extends AgentCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The token's ID, as shown by 'sql token list'.")
         String id = "";

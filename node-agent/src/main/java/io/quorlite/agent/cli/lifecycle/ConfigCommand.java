@@ -24,7 +24,6 @@ import picocli.CommandLine.Option;
 /** {@code config}: shows, validates and changes a node's configuration files. The node need not be running. */
 @Command(
         name = "config",
-        description = "Shows, validates and changes the node's settings.",
         subcommands = {
             ConfigCommand.Show.class,
             ConfigCommand.Validate.class,
@@ -42,7 +41,7 @@ public final class ConfigCommand extends GroupCommand {
         return SettingText.shown(key, configuration.get(key));
     }
 
-    @Command(name = "show", description = "Shows every setting.")
+    @Command(name = "show")
     static final class Show extends AgentCommand {
         @Mixin
         final ConfigOptions options = new ConfigOptions();
@@ -87,7 +86,7 @@ public final class ConfigCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "validate", description = "Validates the settings. Exits with 2 if they are invalid.")
+    @Command(name = "validate")
     static final class Validate extends AgentCommand {
         @Mixin
         final ConfigOptions options = new ConfigOptions();
@@ -112,10 +111,7 @@ public final class ConfigCommand extends GroupCommand {
         }
     }
 
-    @Command(
-            name = "default",
-            description =
-                    "Prints the default settings with their descriptions, as a template for a configuration file.")
+    @Command(name = "default")
     static final class Default extends AgentCommand {
         @Override
         public ExitCode execute() {

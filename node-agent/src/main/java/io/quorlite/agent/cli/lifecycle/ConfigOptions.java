@@ -41,8 +41,7 @@ public final class ConfigOptions {
     }
 
     private static String help(SettingKey key) {
-        String description = key.description();
-        return Character.toUpperCase(description.charAt(0)) + description.substring(1)
+        return key.sentence()
                 + (key.defaultText().isEmpty() ? "" : " (default: " + key.defaultText() + ")") + ".";
     }
 

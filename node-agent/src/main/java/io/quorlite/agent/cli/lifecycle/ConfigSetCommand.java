@@ -39,24 +39,9 @@ import picocli.CommandLine.Parameters;
  * {@code config set}: writes settings to {@code config.d/90-set.yaml}. A running node then applies those settings that
  * need no restart.
  */
-@Command(
-        name = "set",
-        description = {
-            "Changes settings, and saves them in config.d/90-set.yaml next to the configuration file."
-                    + " A running node applies log.level, log.format, storage.*, compaction.*, backup.* and tls.san"
-                    + " immediately. Other settings need a restart, or are rejected if they are fixed by init or join.",
-            "The settings of the continuous backup apply to the whole cluster.",
-            "After you edit a configuration file by hand, reload it with kill -HUP or systemctl reload."
-        })
+@Command(name = "set")
 public final class ConfigSetCommand extends AgentCommand {
-    /** The settings that cannot be changed after {@code init} or {@code join} has created the node. */
-    private static final Set<SettingKey> FIXED =
-            Set.of(SettingKey.API_VERSION, SettingKey.NAME, SettingKey.DATA_DIR, SettingKey.TLS_MODE);
-
-    /**
-     * The settings that {@code config set} rejects because they apply to the whole cluster: {@code init} stores them in
-     * the replicated cluster metadata.
-     */
+    /** The fixed settings that {@code init} stores for the whole cluster. */
     private static final Set<SettingKey> CLUSTER_WIDE = Set.of(SettingKey.VOTERS, SettingKey.STANDBYS);
 
     private static final Duration CALL = Duration.ofSeconds(30);
@@ -121,15 +106,11 @@ public final class ConfigSetCommand extends AgentCommand {
                 throw new AgentException(ExitCode.USAGE, "'" + assignment + "' is not of the form key=value");
             }
             SettingKey key = ConfigFiles.key(assignment.substring(0, equals).strip());
-            if (FIXED.contains(key)) {
-                throw new AgentException(
-                        ExitCode.USAGE, key.path() + " is fixed by init or join and cannot be changed");
-            }
-            if (CLUSTER_WIDE.contains(key)) {
-                throw new AgentException(
-                        ExitCode.USAGE,
-                        key.path()
-                                + " is a cluster-wide setting that the first node stores at init; config set cannot change it");
+            if (key.change() == SettingKey.Change.FIXED) {
+                String reason = CLUSTER_WIDE.contains(key)
+                        ? " is a cluster-wide setting that the first node stores at init; config set cannot change it"
+                        : " is fixed by init or join and cannot be changed";
+                throw new AgentException(ExitCode.USAGE, key.path() + reason);
             }
             wanted.put(key, assignment.substring(equals + 1).strip());
         }
@@ -200,7 +181,7 @@ public final class ConfigSetCommand extends AgentCommand {
             Output.machine(out(), global.output, "ConfigurationChange", result);
         } else if (global.output != OutputForm.QUIET) {
             settings.forEach(setting -> out().println(String.format(
-                    Locale.ROOT, "%s = %s: %s", setting.key(), setting.value(), setting.state())));
+                    Locale.ROOT, "%s = %s: %s", setting.key(), setting.value(), hint(setting.state()))));
         }
     }
 }

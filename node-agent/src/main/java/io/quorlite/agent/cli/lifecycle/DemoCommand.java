@@ -29,10 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code demo}: runs a temporary three-node cluster under write load, whose leader the user can kill. */
-@Command(
-        name = "demo",
-        description = "Runs a temporary three-node cluster on this machine under write load, and lets you kill"
-                + " the leader with a key press. All its processes and files are removed on exit.")
+@Command(name = "demo")
 public final class DemoCommand extends AgentCommand {
     private static final char KILL = 'k';
     private static final char RESTART = 'b';

@@ -32,10 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code init}: creates and starts the first node of a new cluster. */
-@Command(
-        name = "init",
-        description = "Creates a new cluster with this host as its first node, and starts the node. Existing"
-                + " data from a plaintext 'run' is kept.")
+@Command(name = "init")
 public final class InitCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -158,13 +155,13 @@ public final class InitCommand extends AgentCommand {
         String url = status.addresses().client().get(0);
         progress.done("node " + status.name() + " started", "etcd API " + socket + ", " + url);
         String id = StatusTable.shortId(status.clusterId());
-        progress.say(String.format(
+        progress.say(hint(String.format(
                 Locale.ROOT,
                 "Cluster %s is ready in %.1f s.  HA: no (1 node, tolerates 0 failures). Add two more: node-agent"
                         + " add-node%s",
                 id,
                 seconds,
-                global.dataDirOption()));
+                global.dataDirOption())));
         progress.say("Point kube-apiserver at:  --etcd-servers=" + socket);
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");

@@ -46,10 +46,7 @@ import picocli.CommandLine.Parameters;
  * {@code join}: adds this host to the cluster that issued the join token. The command succeeds once the new node is a
  * committed member, has caught up, has a role (such as voter) and serves requests. Otherwise the join is rolled back.
  */
-@Command(
-        name = "join",
-        description = "Joins this host to the cluster that issued the token, and waits until the new node"
-                + " serves requests.")
+@Command(name = "join")
 public final class JoinCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -144,8 +141,8 @@ public final class JoinCommand extends AgentCommand {
         if (replaces) {
             Path aside = OldData.replace(folder, staging);
             progress.done("old data moved", "to " + aside);
-            progress.say("  to restore the old data: node-agent reset --force" + global.dataDirOption() + ", then "
-                    + OldData.undoCommand(folder, aside));
+            progress.say(hint("  to restore the old data: node-agent reset --force" + global.dataDirOption() + ", then "
+                    + OldData.undoCommand(folder, aside)));
         }
         if (noStart) {
             return ExitCode.OK;
@@ -153,9 +150,9 @@ public final class JoinCommand extends AgentCommand {
         JoiningNode node = new JoiningNode(this, folder, progress, deadlineNanos);
         node.start();
         if (wait == Wait.NONE) {
-            progress.say(setup.name()
+            progress.say(hint(setup.name()
                     + " has started and continues to join in the background; check the progress: node-agent status"
-                    + global.dataDirOption());
+                    + global.dataDirOption()));
             progress.result("JoinUnderWay", Map.of("type", "result", "name", setup.name()));
             return ExitCode.OK;
         }
@@ -218,9 +215,9 @@ public final class JoinCommand extends AgentCommand {
         }
         progress.done("version " + Version.current() + " is compatible with cluster " + grant.version(), "");
         if (node.arbiter() && Release.of(grant.version()).orElse(Release.THIS).compareTo(new Release(0, 4)) < 0) {
-            err().println("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "
+            err().println(hint("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "
                     + setup.name()
-                    + " is an ordinary member until you upgrade every node and run: node-agent upgrade finalize");
+                    + " is an ordinary member until you upgrade every node and run: node-agent upgrade finalize"));
         }
         new JoinTicket(grant.clusterId(), grant.memberId()).write(folder);
         setup.write();

@@ -106,9 +106,8 @@ final class JoiningNode {
     private void sayDetached() {
         progress.endLine();
         command.err()
-                .println(
-                        "The node continues to join in the background. Check the progress: node-agent status --data-dir "
-                                + folder.root() + "; to wait for it again, repeat the join command");
+                .println(command.hint("The node continues to join in the background. Check the progress: node-agent status --data-dir "
+                                + folder.root() + "; to wait for it again, repeat the join command"));
         command.err().flush();
     }
 

@@ -36,7 +36,7 @@ public final class LifecycleCommands {
 
     private LifecycleCommands() {}
 
-    @Command(name = "start", description = "Starts the node in the background and waits until it is ready.")
+    @Command(name = "start")
     public static final class Start extends AgentCommand {
         /** The values of {@code --wait}. */
         enum Wait {
@@ -58,9 +58,7 @@ public final class LifecycleCommands {
         }
     }
 
-    @Command(
-            name = "stop",
-            description = "Stops the node gracefully and waits for it to exit. A leader transfers leadership first.")
+    @Command(name = "stop")
     public static final class Stop extends AgentCommand {
         @Override
         public ExitCode execute() throws Exception {
@@ -69,7 +67,7 @@ public final class LifecycleCommands {
         }
     }
 
-    @Command(name = "restart", description = "Stops the node gracefully and starts it again.")
+    @Command(name = "restart")
     public static final class Restart extends AgentCommand {
         @Override
         public ExitCode execute() throws Exception {

@@ -20,10 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code reset}: removes the node from this host. Its data is moved aside, not deleted. */
-@Command(
-        name = "reset",
-        description =
-                "Stops this node and moves its data directory aside, so that init or join can start from scratch.")
+@Command(name = "reset")
 public final class ResetCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final Duration STOP = Duration.ofSeconds(60);

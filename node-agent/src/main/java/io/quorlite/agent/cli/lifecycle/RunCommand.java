@@ -7,19 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code run}: runs the node in the foreground until it is stopped. */
-@Command(
-        name = "run",
-        description = "Runs a node in the foreground until it is stopped (Ctrl-C or SIGTERM).",
-        footer = {
-            "",
-            "Run a standalone node with its data in ./data:",
-            "  node-agent run",
-            "Run three plaintext nodes on one machine, each with its own directory and addresses:",
-            "  node-agent run --name n1 --data-dir d1 --listen-client 127.0.0.11:2379 \\",
-            "    --initial-cluster n1=127.0.0.11:2380,n2=127.0.0.12:2380,n3=127.0.0.13:2380",
-            "Run a node that init or join has set up:",
-            "  node-agent run --data-dir /var/lib/node-agent"
-        })
+@Command(name = "run")
 public final class RunCommand extends AgentCommand {
     @Mixin
     final ConfigOptions settings = new ConfigOptions();

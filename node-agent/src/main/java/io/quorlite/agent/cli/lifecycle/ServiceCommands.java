@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 public final class ServiceCommands {
     private ServiceCommands() {}
 
-    @Command(name = "install", description = "Installs the node as a systemd or OpenRC service that starts at boot.")
+    @Command(name = "install")
     public static final class Install extends AgentCommand {
         @Option(
                 names = "--dry-run",
@@ -87,8 +87,8 @@ public final class ServiceCommands {
                 file.enable().forEach(command -> out().println("# then: " + String.join(" ", command)));
                 return ExitCode.OK;
             }
-            out().println("installed " + file.path() + "; the service starts at boot. Start it now: node-agent start"
-                    + (global.dataDirectory == null ? "" : " --data-dir " + folder.root()));
+            out().println(hint("installed " + file.path() + "; the service starts at boot. Start it now: node-agent start"
+                    + (global.dataDirectory == null ? "" : " --data-dir " + folder.root())));
             return ExitCode.OK;
         }
 
@@ -147,7 +147,7 @@ public final class ServiceCommands {
         }
     }
 
-    @Command(name = "uninstall", description = "Stops and uninstalls the node's service. The data directory is kept.")
+    @Command(name = "uninstall")
     public static final class Uninstall extends AgentCommand {
         @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
         boolean dryRun;

@@ -15,10 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "sysinfo",
-        description = "Checks whether this host is suitable for a node. Exits with 12 on warnings, and with 13"
-                + " if a check fails.")
+@Command(name = "sysinfo")
 public final class SysinfoCommand extends AgentCommand {
     @Mixin
     final ConfigOptions options = new ConfigOptions();

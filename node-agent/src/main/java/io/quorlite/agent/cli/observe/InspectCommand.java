@@ -42,14 +42,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code inspect}: writes a support bundle, an archive of a node's status, settings and logs for bug reports. */
-@Command(
-        name = "inspect",
-        description = {
-            "Writes a support bundle: versions, settings, status, metrics, a thread dump, the end of"
-                    + " the log, file names and sizes, and certificate dates. Also works if the node is not"
-                    + " running.",
-            "The bundle contains node names, addresses and paths, but no keys, tokens or stored values."
-        })
+@Command(name = "inspect")
 public final class InspectCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(15);
     private static final int LOG_BYTES_MAX = 4 << 20;

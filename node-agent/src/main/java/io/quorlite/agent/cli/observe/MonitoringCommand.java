@@ -40,17 +40,9 @@ import picocli.CommandLine.Option;
 /** {@code monitoring}: generates configuration files for Prometheus and Grafana. */
 @Command(
         name = "monitoring",
-        description = "Generates Prometheus and Grafana configuration for the cluster.",
         subcommands = MonitoringCommand.Export.class)
 public final class MonitoringCommand extends GroupCommand {
-    @Command(
-            name = "export",
-            description = {
-                "Writes a Prometheus scrape configuration for the cluster's nodes, alert rules, and a"
-                        + " Grafana dashboard. Issues a metrics-only certificate for Prometheus in DIR/tls.",
-                "Run the command again after adding or removing nodes, and to renew the certificate. Files that were edited by hand are"
-                        + " not overwritten."
-            })
+    @Command(name = "export")
     static final class Export extends AgentCommand {
         private static final Duration CALL = Duration.ofSeconds(10);
         private static final String HOLDER = "prometheus";
@@ -220,7 +212,7 @@ public final class MonitoringCommand extends GroupCommand {
                 lines.done(
                         "certificate",
                         certificate.certificateFile() + "  (valid until " + certificate.notAfter() + ")");
-                certificate.warnings().forEach(text -> out().println("WARNING: " + text));
+                certificate.warnings().forEach(text -> out().println("WARNING: " + hint(text)));
             }
             out().println("Try it: prometheus --config.file="
                     + SuggestedCommands.quoted(written.get(0).toString()));

@@ -21,10 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code status}: shows the cluster's status on one screen. */
-@Command(
-        name = "status",
-        description = "Shows the cluster's status. Exits with 12 if the cluster is degraded, and with 4 if it"
-                + " has no leader.")
+@Command(name = "status")
 public final class StatusCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final long WAIT_POLL_MILLIS = 100;
@@ -74,7 +71,7 @@ public final class StatusCommand extends AgentCommand {
                 last = show(client.get("/v1/status", ClusterStatus.class, CALL));
             } catch (AgentException e) {
                 last = e.exitCode();
-                out().println(e.text()); // keep watching: the node may come back
+                out().println(hint(e.text())); // keep watching: the node may come back
             }
             long leftMillis = limit.minusNanos(System.nanoTime() - startNanos).toMillis();
             if (isOutputClosed() || leftMillis <= 0) {
@@ -140,7 +137,7 @@ public final class StatusCommand extends AgentCommand {
             out().println(status.degraded() != null ? "degraded" : status.ha() ? "ha" : "ok");
         } else {
             String text = StatusTable.of(status, global.output == OutputForm.WIDE, Instant.now(), Colours.of(global));
-            out().print(SuggestedCommands.withNodeOptions(text, global, false));
+            out().print(hint(text));
         }
         if (status.degraded() == null) {
             return ExitCode.OK;

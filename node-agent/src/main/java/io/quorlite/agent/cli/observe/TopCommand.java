@@ -19,13 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code top}: shows the clients and keys that cause the cluster's load and fill its store. */
-@Command(
-        name = "top",
-        description =
-                "Shows the cluster's traffic by user, address and prefix, space by prefix, the"
-                        + " most rewritten keys and the slowest SQL statements. Exits with 12 if a node's counters are missing.",
-        footer = {"", "In a terminal, the tables refresh every two seconds until Ctrl-C. Other output is printed once."
-        })
+@Command(name = "top")
 public final class TopCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final long REFRESH_MILLIS = 2_000;
@@ -76,7 +70,7 @@ public final class TopCommand extends AgentCommand {
                 last = show(fetch(client), redraws);
             } catch (AgentException e) {
                 last = e.exitCode();
-                err().println(e.text()); // keep watching: the node may come back
+                err().println(hint(e.text())); // keep watching: the node may come back
                 err().flush();
             }
         }

@@ -18,14 +18,7 @@ import picocli.CommandLine.Option;
  * {@code ui}: serves the cluster's status page on a loopback port and proxies its requests to the node's admin API. A
  * browser cannot use the admin port directly, because it has no client certificate.
  */
-@Command(
-        name = "ui",
-        description = "Serves the cluster's status page on a loopback port and prints its URL. Runs until Ctrl-C.",
-        footer = {
-            "",
-            "To open the page from another host, forward a port of your choice:",
-            "  ssh -t -L 8090:127.0.0.1:8090 HOST node-agent ui --port 8090"
-        })
+@Command(name = "ui")
 public final class UiCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
 

@@ -121,7 +121,7 @@ public final class JoinTokens {
                     ExitCode.CONFLICT,
                     "NO_ADMIN_ADDRESS",
                     "Cannot create a join token: no member has an admin address that other hosts can reach.",
-                    "Set one on this node, then restart the node: node-agent config set listen.admin HOST:2382");
+                    "Set one on this node, then restart the node: node-agent config set listen.admin=HOST:2382");
         }
         Instant now = clock.instant();
         List<Change> changes = new ArrayList<>(expiredDeletions(now));

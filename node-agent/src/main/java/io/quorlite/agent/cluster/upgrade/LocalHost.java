@@ -85,7 +85,7 @@ final class LocalHost implements NodeHost {
                     ExitCode.REFUSED_UNSAFE,
                     "SUPERVISED",
                     "This node is managed by " + supervisor.get()
-                            + ", a service that was not created by 'node-agent service install'.",
+                            + ", a service that was not created by 'node-agent install'.",
                     "Change that service to run " + BackgroundProcess.launcher().get(0)
                             + ", then restart it while all nodes are healthy. To check their health: node-agent status");
         }

@@ -47,19 +47,6 @@ public record BackupSettings(
     public static final Duration EVERY_MAX = Duration.ofDays(366);
     public static final int KEEP_MAX = 10_000;
 
-    /** The configuration keys that these settings are read from. */
-    public static final List<SettingKey> KEYS = Stream.concat(
-                    Stream.of(
-                            SettingKey.BACKUP_SCHEDULE,
-                            SettingKey.BACKUP_EVERY,
-                            SettingKey.BACKUP_KEEP,
-                            SettingKey.BACKUP_DIRECTORY,
-                            SettingKey.BACKUP_PASSPHRASE_FILE,
-                            SettingKey.BACKUP_COMPRESS,
-                            SettingKey.BACKUP_INCLUDE_CA),
-                    S3Settings.KEYS.stream())
-            .toList();
-
     private static final String DIRECTORY_DEFAULT = "backups";
 
     /**

@@ -53,7 +53,7 @@ public enum SettingKey {
             "raft.electionTimeout",
             "--election-timeout TIME",
             "500ms",
-            "the Raft election timeout; an unresponsive leader is replaced after four to eight times" + " this value"),
+            "the Raft election timeout; an unresponsive leader is replaced after four to eight times this value"),
     SNAPSHOT_ENTRIES(
             "raft.snapshotEntries",
             "--snapshot-entries N",
@@ -212,6 +212,16 @@ public enum SettingKey {
             "0",
             "the sampling rate, per million, for requests that the client does not trace");
 
+    /** When a new value of a setting takes effect. */
+    public enum Change {
+        /** A running node applies the value when it reloads its configuration. */
+        LIVE,
+        /** The node applies the value when it next starts. */
+        RESTART,
+        /** {@code init} or {@code join} determines the value, and {@code config set} rejects a new one. */
+        FIXED
+    }
+
     private final String path;
     private final String option;
     private final String valueLabel;
@@ -253,6 +263,21 @@ public enum SettingKey {
 
     public String description() {
         return description;
+    }
+
+    /** Returns the description with a capital letter, unless it starts with a value, as in "auto: mutual TLS". */
+    public String sentence() {
+        return this == TLS_MODE ? description : Character.toUpperCase(description.charAt(0)) + description.substring(1);
+    }
+
+    /** Returns when a new value takes effect. The running node, {@code config set}, the help and the manual follow this. */
+    public Change change() {
+        return switch (this) {
+            case API_VERSION, NAME, DATA_DIR, TLS_MODE, VOTERS, STANDBYS -> Change.FIXED;
+            case FAILURE_DOMAIN, ROLE, QUOTA, SQL_QUOTA, USAGE_COUNTERS, SLOW_REQUEST_THRESHOLD -> Change.LIVE;
+            case COMPACTION_MODE, COMPACTION_RETENTION, TLS_SAN, LOG_LEVEL, LOG_FORMAT -> Change.LIVE;
+            default -> path.startsWith("backup.") ? Change.LIVE : Change.RESTART;
+        };
     }
 
     /** Returns the label of the option's value in the help, such as {@code SIZE}. */

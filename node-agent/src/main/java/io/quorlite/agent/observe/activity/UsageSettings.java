@@ -12,8 +12,6 @@ import java.util.List;
  * @param slowThreshold zero if the log is off
  */
 public record UsageSettings(boolean counting, Duration slowThreshold) {
-    public static final List<SettingKey> KEYS = List.of(SettingKey.USAGE_COUNTERS, SettingKey.SLOW_REQUEST_THRESHOLD);
-
     /**
      * Reads the settings.
      *

@@ -31,7 +31,7 @@ class RunningConfigurationTest {
     void start() throws IOException {
         write("log: {level: info}");
         running = new RunningConfiguration(
-                load(), this::load, Map.of(SettingKey.LOG_LEVEL, next -> levels.add(next.logLevel())));
+                load(), this::load, (key, next) -> levels.add(next.text(key)));
     }
 
     private Configuration load() {

@@ -72,7 +72,7 @@ class NodeMetricsTest {
                 () -> {});
         status = new StatusSource(node);
         RunningConfiguration configuration = new RunningConfiguration(
-                configuration(), this::configuration, Map.of(SettingKey.LOG_LEVEL, next -> {}));
+                configuration(), this::configuration, (key, next) -> {});
         routes = AdminRoutes.create(node, status, configuration, server, null, new DefragRoute(node, null));
     }
 
