@@ -5,6 +5,7 @@ import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.system.DatabaseRecord;
+import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.replication.CommittedEntry;
 import java.util.List;
 
@@ -12,7 +13,7 @@ import java.util.List;
 final class ClientChanges {
     private ClientChanges() {}
 
-    /** Returns whether an entry can change keys, leases, users, roles or SQL databases. */
+    /** Returns whether an entry can change keys, leases, users, roles, prefix quotas or SQL databases. */
     static boolean areIn(CommittedEntry entry) {
         return areIn(proposalsOf(entry));
     }
@@ -31,8 +32,9 @@ final class ClientChanges {
         }
         if (command instanceof Command.SystemWrite write) {
             return write.txn().changes().stream()
-                    .anyMatch(change ->
-                            AuthState.isOneOf(change.name()) || change.name().startsWith(DatabaseRecord.PREFIX));
+                    .anyMatch(change -> AuthState.isOneOf(change.name())
+                            || change.name().startsWith(DatabaseRecord.PREFIX)
+                            || change.name().startsWith(PrefixQuota.RECORDS));
         }
         // a restore ends all logins, and restarts every lease with its full TTL
         return !(command instanceof Command.Login || command instanceof Command.LeaseCheckpoint);
