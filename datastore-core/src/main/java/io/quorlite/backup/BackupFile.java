@@ -30,7 +30,8 @@ public final class BackupFile {
      * @throws DamagedBackupException if the backup is corrupt
      */
     public static Verified verify(Path file) throws IOException {
-        return BackupFiles.verify(file);
+        BackupFiles.Verified verified = BackupFiles.verify(file);
+        return new Verified(verified.backup(), verified.bytes(), verified.sha256());
     }
 
     /**

@@ -23,13 +23,13 @@ public final class Databases {
 
     private final DatabaseCatalog catalog;
     private final DatabaseSessions sessions;
-    private final ReplicaExportGuard exportCheck;
+    private final ReplicaExportGuard exportGuard;
     private final SqlExports exports;
 
     Databases(SqlParts sql) {
         this.catalog = sql.catalog();
         this.sessions = sql.sessions();
-        this.exportCheck = sql.exportCheck();
+        this.exportGuard = sql.exportCheck();
         this.exports = sql.exports();
     }
 
@@ -148,7 +148,7 @@ public final class Databases {
      * @throws DatastoreException if the database does not exist or the required consistency cannot be met
      */
     public void export(String name, Path file, Export what) throws IOException {
-        exports.write(exportCheck.exportable(name, what), file);
+        exports.write(exportGuard.exportable(name, what == Export.WHOLE), file);
     }
 
     /**
@@ -158,6 +158,6 @@ public final class Databases {
      * @throws DatastoreException if the database does not exist or the required consistency cannot be met
      */
     public FileChannel openFile(String name, Export what) throws IOException {
-        return exports.open(exportCheck.exportable(name, what));
+        return exports.open(exportGuard.exportable(name, what == Export.WHOLE));
     }
 }

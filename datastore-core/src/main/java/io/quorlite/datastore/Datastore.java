@@ -160,8 +160,7 @@ public final class Datastore implements AutoCloseable {
      */
     public static Backup restore(Path backup, DatastoreConfig config, long seen, long bumpRevision) throws IOException {
         SqliteVersion.requireSupported();
-        return BackupFiles.restore(backup, config.directory(), MemberNode.settings(config), seen, bumpRevision)
-                .backup();
+        return BackupFiles.restore(backup, config.directory(), MemberNode.settings(config), seen, bumpRevision);
     }
 
     /** Returns the member's components, for tests. */

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.internal.mvcc.Excerpt;
+import io.quorlite.internal.support.Excerpt;
 import io.quorlite.mvcc.Bytes;
 import java.util.List;
 

@@ -1,8 +1,7 @@
 package io.quorlite.members;
 
 import io.quorlite.internal.membership.MemberRelease;
-import io.quorlite.internal.membership.StoredVersion;
-import io.quorlite.internal.membership.VersionPoll;
+import io.quorlite.internal.membership.VersionRecords;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -147,8 +146,8 @@ public final class ClusterVersion {
      */
     public SystemTxn.Condition unchanged() {
         return new SystemTxn.Condition(
-                StoredVersion.RECORD,
-                records.get(StoredVersion.RECORD).map(SystemRecord::version).orElse(0L));
+                VersionRecords.VERSION,
+                records.get(VersionRecords.VERSION).map(SystemRecord::version).orElse(0L));
     }
 
     /**
@@ -157,10 +156,10 @@ public final class ClusterVersion {
      * upgrade then cannot enable features that the joining member lacks.
      */
     public static SystemTxn.Change interrupted() {
-        return new SystemTxn.Change(VersionPoll.RECORD, null);
+        return new SystemTxn.Change(VersionRecords.POLL, null);
     }
 
     private Release recorded() {
-        return StoredVersion.read(records).orElse(assumed);
+        return VersionRecords.read(records).orElse(assumed);
     }
 }

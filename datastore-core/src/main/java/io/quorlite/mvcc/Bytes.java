@@ -1,6 +1,6 @@
 package io.quorlite.mvcc;
 
-import io.quorlite.internal.mvcc.Excerpt;
+import io.quorlite.internal.support.Excerpt;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.quorlite.watch;
 
-import io.quorlite.internal.mvcc.Excerpt;
+import io.quorlite.internal.support.Excerpt;
 import java.util.List;
 
 /**

@@ -1,6 +1,5 @@
 package io.quorlite.internal.backup;
 
-import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.checksum.ChecksumTrailer;
 import io.quorlite.mvcc.Bytes;
@@ -27,7 +26,7 @@ public final class BackupChunkReader implements Closeable {
     /**
      * Opens a backup for reading.
      *
-     * @param bytes the size of the backup without its checksum trailer, as {@link BackupFile#facts} reports it
+     * @param bytes the size of the backup without its checksum trailer, as {@code BackupFile.facts} reports it
      * @param sha256 the expected hash of those bytes, as {@link BackupFiles#verify} returns it
      */
     public BackupChunkReader(Path file, long bytes, String sha256, int chunkBytes) throws IOException {

@@ -2,7 +2,6 @@ package io.quorlite.internal.backup;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.BackupFile.Verified;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.checksum.ChecksumTrailer;
 import io.quorlite.internal.etcdformat.bolt.BoltFile;
@@ -45,6 +44,9 @@ public final class BackupFiles {
     private static final String TEMPORARY_SUFFIX = ".part";
 
     private BackupFiles() {}
+
+    /** A verified backup. {@code sha256} covers the file without its checksum trailer. */
+    public record Verified(Backup backup, long bytes, String sha256) {}
 
     /**
      * Writes a backup file with owner-only permissions. The file gets its final name only after it is complete and
@@ -215,30 +217,21 @@ public final class BackupFiles {
      *     directory
      * @param settings must name neither peers nor a cluster to join
      * @param newestSeenRevision the newest revision that clients are known to have seen; 0 if unknown
+     * @param bump the number of revisions to add to the backup's revision; 0 derives the number from the wall clock
      * @throws DamagedBackupException if the backup is corrupt
      */
-    public static Verified restore(Path file, Path directory, MemberSettings settings, long newestSeenRevision)
+    public static Backup restore(Path file, Path directory, MemberSettings settings, long newestSeenRevision, long bump)
             throws IOException {
-        return restore(file, directory, settings, newestSeenRevision, 0);
-    }
-
-    /**
-     * Creates the data directory of a new single-node cluster from a backup.
-     *
-     * @param newestSeenRevision the newest revision that clients are known to have seen; 0 if unknown
-     * @param bump the number of revisions to add to the backup's revision; 0 derives the number from the wall clock
-     */
-    public static Verified restore(
-            Path file, Path directory, MemberSettings settings, long newestSeenRevision, long bump) throws IOException {
-        Verified[] verified = new Verified[1];
+        Backup[] restored = new Backup[1];
         try (StoppedDirectory made = StoppedDirectory.create(directory, settings, database -> {
             copy(file, database);
-            verified[0] = verify(database); // verify the copy, because that is the file the member will use
+            // Verify the copy, because that is the file the member will use.
+            Backup backup = verify(database).backup();
             ChecksumTrailer.remove(database);
-            Backup backup = verified[0].backup();
             long revision = new RestoreRevision(Instant.now(), bump)
                     .ofNewCluster(backup.revision(), backup.created(), newestSeenRevision);
             StoreFile.toNewClusterDatabase(database, revision - backup.revision());
+            restored[0] = backup;
         })) {
             log.info(
                     "member {} was restored from the backup {} into the data directory {}",
@@ -246,7 +239,7 @@ public final class BackupFiles {
                     file,
                     directory);
         }
-        return verified[0];
+        return restored[0];
     }
 
     /**

@@ -52,7 +52,7 @@ final class InitialVersion {
         if (first.isPresent() && busy.compareAndSet(false, true)) {
             log.info("setting the new cluster's initial version to {}", first.get());
             var unused = records.commit(new SystemTxn(
-                            List.of(version.view().unchanged()), List.of(StoredVersion.changeTo(first.get()))))
+                            List.of(version.view().unchanged()), List.of(VersionRecords.changeTo(first.get()))))
                     .whenComplete((done, failure) -> busy.set(false));
         }
     }

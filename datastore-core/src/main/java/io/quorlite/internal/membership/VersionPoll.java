@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * of release 0.1 does not respond. Thread-safe.
  */
 public final class VersionPoll {
-    public static final String RECORD = "version/call";
-
     private final Replication replication;
     private final ClusterRecords records;
     private final StoredVersion version;
@@ -84,7 +82,7 @@ public final class VersionPoll {
      * request.
      */
     static long currentNumber(ClusterRecords records) {
-        return records.get(RECORD).map(VersionPoll::number).orElse(0L);
+        return records.get(VersionRecords.POLL).map(VersionPoll::number).orElse(0L);
     }
 
     private static long number(SystemRecord requestRecord) {
@@ -105,7 +103,7 @@ public final class VersionPoll {
         records.sync()
                 .thenCompose(seen -> isRaised()
                         ? CompletableFuture.completedFuture(true)
-                        : records.commit(SystemTxn.put(RECORD, Bytes.utf8(Long.toString(number)))))
+                        : records.commit(SystemTxn.put(VersionRecords.POLL, Bytes.utf8(Long.toString(number)))))
                 .whenComplete((asked, failure) -> next(request, failure));
         return request.result.copy();
     }
@@ -157,7 +155,7 @@ public final class VersionPoll {
         if (request == null || request.step != Step.LISTENING) {
             return;
         }
-        SystemRecord requestRecord = records.get(RECORD).orElse(null);
+        SystemRecord requestRecord = records.get(VersionRecords.POLL).orElse(null);
         List<Member> silent = replication.members().stream()
                 .filter(member -> !hasResponded(member.id(), request.number))
                 .toList();
@@ -185,9 +183,9 @@ public final class VersionPoll {
     private SystemTxn raising(SystemRecord requestRecord) {
         return new SystemTxn(
                 List.of(
-                        new Condition(RECORD, requestRecord.version()),
+                        new Condition(VersionRecords.POLL, requestRecord.version()),
                         version.view().unchanged()),
-                List.of(new Change(RECORD, null), StoredVersion.changeTo(Release.THIS)));
+                List.of(new Change(VersionRecords.POLL, null), VersionRecords.changeTo(Release.THIS)));
     }
 
     private boolean isOverdue(Request request) {

@@ -1,4 +1,4 @@
-/** Small helpers for threads, futures and directories, which the server and the node agent also use. */
+/** Small helpers for threads, futures, directories and messages, which the server and the node agent also use. */
 @NullMarked
 package io.quorlite.internal.support;
 

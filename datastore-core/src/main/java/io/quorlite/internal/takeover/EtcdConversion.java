@@ -3,7 +3,7 @@ package io.quorlite.internal.takeover;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.etcdformat.EtcdReader;
 import io.quorlite.internal.kvstore.file.StoreFileWriter;
-import io.quorlite.internal.membership.StoredVersion;
+import io.quorlite.internal.membership.VersionRecords;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public final class EtcdConversion {
                 StoreFileWriter store = StoreFileWriter.open(database)) {
             data.leases(store::lease);
             store.records(data.users());
-            store.records(List.of(StoredVersion.ofThisRelease()));
+            store.records(List.of(VersionRecords.ofThisRelease()));
             long revision = data.history(store::version);
             store.finishAsDatabase(appliedIndex, appliedTerm, revision, data.compactRevision());
         }

@@ -44,6 +44,32 @@ class ArchitectureTest {
         assertThat(exposed).containsExactlyInAnyOrderElementsOf(api);
     }
 
+    /**
+     * An API class may be built on internal classes, or be used by them, but no chain of uses leads from an internal class back to an API
+     * class that is built on it. The rule has no exceptions. It applies to classes and not to packages, because released packages such as
+     * {@code io.quorlite.datastore} contain both entry points and the value types that the implementation returns.
+     */
+    @Test
+    void apiAndInternalClassesFormNoCycle() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (String library : ApiBaseline.LIBRARIES) {
+            files.addAll(sources(ROOT.resolve(library + "/src/main/java")));
+        }
+        ClassGraph graph = ClassGraph.of(files);
+        assertThat(graph.uses("io.quorlite.backup.BackupFile"))
+                .contains("io.quorlite.backup.Backup", "io.quorlite.internal.backup.BackupFiles");
+
+        List<String> cycles = new ArrayList<>();
+        for (String api : graph.classes()) {
+            for (String used : graph.uses(api)) {
+                if (!api.contains(".internal.") && used.contains(".internal.")) {
+                    graph.path(used, api).ifPresent(path -> cycles.add(api + " -> " + String.join(" -> ", path)));
+                }
+            }
+        }
+        assertThat(cycles).isEmpty();
+    }
+
     @Test
     void packagesAreSmall() throws IOException {
         List<Path> files = sourcesOfAllModules("src/main/java");

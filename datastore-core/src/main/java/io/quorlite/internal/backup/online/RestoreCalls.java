@@ -1,11 +1,9 @@
 package io.quorlite.internal.backup.online;
 
 import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.StoreContents;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.backup.BackupChunkReader;
@@ -98,7 +96,7 @@ public final class RestoreCalls {
 
     /**
      * Replaces the data of all members with the backup {@code file}, and returns the cluster's new revision. See
-     * {@link Datastore#restoreCluster}.
+     * {@code Datastore.restoreCluster}.
      */
     public long restore(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
         if (!inProgress.tryLock()) {
@@ -133,7 +131,7 @@ public final class RestoreCalls {
     }
 
     private long restoreBackup(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
-        BackupFile.Verified verified = BackupFiles.verify(file);
+        BackupFiles.Verified verified = BackupFiles.verify(file);
         String sha256 = verified.sha256();
         BackupFacts backup = BackupFiles.facts(file);
         require(plan(backup, options.bumpRevision()), options);
@@ -165,7 +163,7 @@ public final class RestoreCalls {
 
     /**
      * Asks all members whether they can load the backup, and returns what a restore would do, without changing any
-     * data. See {@link Datastore#planRestore}.
+     * data. See {@code Datastore.planRestore}.
      */
     public RestorePlan plan(BackupFacts backup, long bump) {
         List<String> unreachable = new ArrayList<>();

@@ -2,7 +2,6 @@ package io.quorlite.internal.membership.group;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
-import io.quorlite.datastore.MemberOrders;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.read.LeaderRetries;
@@ -21,7 +20,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Executes, on the leader, the requests that members send through
- * {@link MemberOrders}. Each request runs once, however often it is retried. Thread-safe; no method blocks.
+ * {@code MemberOrders}. Each request runs once, however often it is retried. Thread-safe; no method blocks.
  */
 public final class MembershipRequestHandler {
     /**

@@ -1,6 +1,5 @@
 package io.quorlite.internal.sql.routing;
 
-import io.quorlite.datastore.Databases.Export;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.failure.ExceptionMapper;
@@ -28,9 +27,13 @@ public final class ReplicaExportGuard {
         this.replaceable = replaceable;
     }
 
-    /** Returns the replica to export, after it has reached the required consistency. */
-    public SqlDatabase exportable(String name, Export consistency) {
-        if (consistency == Export.WHOLE) {
+    /**
+     * Returns the replica to export, after it has reached the required consistency.
+     *
+     * @param linearizable whether the replica must contain all writes that were acknowledged before the call
+     */
+    public SqlDatabase exportable(String name, boolean linearizable) {
+        if (linearizable) {
             awaitNames();
         }
         SqlDatabase database = catalog.database(name);
@@ -40,7 +43,7 @@ public final class ReplicaExportGuard {
         if (database.needsSnapshot()) {
             requireBestReplica(database);
         }
-        if (consistency == Export.WHOLE) {
+        if (linearizable) {
             requireUpToDate(database);
         }
         return database;

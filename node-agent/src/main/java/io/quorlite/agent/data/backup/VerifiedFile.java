@@ -2,7 +2,6 @@ package io.quorlite.agent.data.backup;
 
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
@@ -38,7 +37,7 @@ public record VerifiedFile(@Nullable Backup backup, long revision, long compactR
             EtcdSnapshot.Verified etcd = EtcdSnapshot.verify(file);
             return new VerifiedFile(null, etcd.revision(), etcd.compactRevision(), etcd.bytes(), etcd.sha256());
         }
-        BackupFile.Verified verified = BackupFiles.verify(file, throttle);
+        BackupFiles.Verified verified = BackupFiles.verify(file, throttle);
         Backup backup = verified.backup();
         return new VerifiedFile(
                 backup, backup.revision(), backup.compactRevision(), verified.bytes(), verified.sha256());

@@ -1,6 +1,6 @@
 package io.quorlite.agent.support.http;
 
-import io.quorlite.internal.mvcc.Excerpt;
+import io.quorlite.internal.support.Excerpt;
 import io.quorlite.mvcc.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +16,7 @@ public final class KeyText {
     private KeyText() {}
 
     public static String of(Bytes key) {
-        return Excerpt.whole(key);
+        return Excerpt.whole(key.unsafeArray());
     }
 
     /** Parses an escaped key. A backslash that does not start a {@code \xNN} escape is taken literally. */

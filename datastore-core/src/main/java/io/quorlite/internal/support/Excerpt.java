@@ -1,6 +1,5 @@
-package io.quorlite.internal.mvcc;
+package io.quorlite.internal.support;
 
-import io.quorlite.mvcc.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -46,8 +45,8 @@ public final class Excerpt {
      * Formats all of {@code bytes} without truncation. Printable text is unchanged; backslashes and other bytes become
      * {@code \xNN}.
      */
-    public static String whole(Bytes bytes) {
-        return of(bytes.unsafeArray(), Integer.MAX_VALUE);
+    public static String whole(byte[] bytes) {
+        return of(bytes, Integer.MAX_VALUE);
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.quorlite.internal.mvcc;
+package io.quorlite.internal.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
