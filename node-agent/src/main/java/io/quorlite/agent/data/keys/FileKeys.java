@@ -1,5 +1,7 @@
 package io.quorlite.agent.data.keys;
 
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.lease.Lease;
@@ -34,18 +36,13 @@ public final class FileKeys implements KeyVersions {
     }
 
     @Override
-    public void keys(long revision, Visitor visitor) throws IOException, CompactedException {
+    public void keys(long revision, Visitor visitor) throws IOException {
         long compacted = extent().compacted();
         if (revision < compacted) {
-            throw new CompactedException("Revision " + revision
-                    + " has been compacted; the oldest available revision is " + compacted + ".");
+            throw new AgentException(ExitCode.USAGE, COMPACTED, "Revision " + revision
+                    + " has been compacted; the oldest available revision is " + compacted + ".", "");
         }
         visit(0, revision, visitor);
-    }
-
-    @Override
-    public void latest(Visitor visitor) throws IOException {
-        visit(0, extent().revision(), visitor);
     }
 
     @Override

@@ -4,10 +4,13 @@ import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 
 /**
- * A read-only source of etcd keys and their history for {@code sql --kv}: a running node or a database file. Not
- * thread-safe.
+ * The versions of the keys in a running node or a database file, read-only. Unlike a {@link KeyReader}, it includes
+ * superseded versions and deletions, in no key order. Not thread-safe.
  */
 public interface KeyVersions extends AutoCloseable {
+    /** The error code for a revision that has been compacted. */
+    String COMPACTED = "COMPACTED";
+
     /**
      * The range of revisions that can be read from a key source.
      *
@@ -34,19 +37,21 @@ public interface KeyVersions extends AutoCloseable {
     /**
      * Visits the keys as of a revision.
      *
-     * @throws CompactedException if the revision has been compacted
+     * @throws AgentException with the code {@link #COMPACTED} if the revision has been compacted
      */
-    void keys(long revision, Visitor visitor) throws IOException, CompactedException;
+    void keys(long revision, Visitor visitor) throws IOException;
 
     /** Visits the newest keys. A running node's keys may be from different revisions, so a compaction does not interfere. */
-    void latest(Visitor visitor) throws IOException;
+    default void latest(Visitor visitor) throws IOException {
+        keys(extent().revision(), visitor);
+    }
 
     /**
      * Visits all changes, including deletions, after revision {@code after} up to and including {@code upTo}.
      *
-     * @throws CompactedException if some of them have been compacted
+     * @throws AgentException with the code {@link #COMPACTED} if some of them have been compacted
      */
-    void changes(long after, long upTo, Visitor visitor) throws IOException, CompactedException;
+    void changes(long after, long upTo, Visitor visitor) throws IOException;
 
     @Override
     void close() throws IOException;

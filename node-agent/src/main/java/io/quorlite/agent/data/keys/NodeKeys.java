@@ -3,14 +3,15 @@ package io.quorlite.agent.data.keys;
 import io.quorlite.agent.admin.api.KeyPage;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.KeyRows;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
+import java.util.Collections;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the etcd keys of a running local or remote node, page by page through its admin API. */
 public final class NodeKeys implements KeyVersions {
@@ -42,51 +43,63 @@ public final class NodeKeys implements KeyVersions {
         return new Extent(page.revision(), Math.max(0, page.compacted()));
     }
 
+    /** Opens a reader of the keys as of a revision. With 0, each page has the newest keys, so no compaction interferes. */
+    public KeyReader read(long revision) {
+        return new KeyReader() {
+            private Iterator<KeyValue> rows = Collections.emptyIterator();
+            private String after = "";
+            private boolean more = true;
+
+            @Override
+            public long revision() {
+                return revision;
+            }
+
+            @Override
+            public @Nullable KeyValue next() {
+                if (!rows.hasNext() && more) {
+                    KeyPage page = page(KeyRows.ROWS + "?prefix=" + encoded(prefix) + "&revision=" + revision + "&after=" + encoded(after));
+                    rows = page.rows().iterator();
+                    more = page.more() && rows.hasNext();
+                    if (more) {
+                        after = KeyText.of(page.rows().get(page.rows().size() - 1).key());
+                    }
+                }
+                return rows.hasNext() ? rows.next() : null;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
     @Override
-    public void keys(long revision, Visitor visitor) throws IOException, CompactedException {
-        String after = "";
-        KeyPage page;
-        do {
-            page = pageUnlessCompacted(
-                    KeyRows.ROWS + "?prefix=" + encoded(prefix) + "&revision=" + revision + "&after=" + encoded(after));
-            visit(page, visitor);
-            List<KeyValue> rows = page.rows();
-            after = rows.isEmpty()
-                    ? after
-                    : KeyText.of(rows.get(rows.size() - 1).key());
-        } while (page.more() && !page.rows().isEmpty());
+    public void keys(long revision, Visitor visitor) throws IOException {
+        KeyReader keys = read(revision);
+        for (KeyValue kv = keys.next(); kv != null; kv = keys.next()) {
+            visitor.version(kv);
+        }
+        visitor.checkCancelled();
     }
 
     @Override
     public void latest(Visitor visitor) throws IOException {
-        try {
-            keys(0, visitor);
-        } catch (CompactedException e) {
-            throw new IOException(e);
-        }
+        keys(0, visitor);
     }
 
     @Override
-    public void changes(long after, long upTo, Visitor visitor) throws IOException, CompactedException {
+    public void changes(long after, long upTo, Visitor visitor) throws IOException {
         long next = after + 1;
         int skip = 0;
         while (next <= upTo) {
-            KeyPage page = pageUnlessCompacted(
+            KeyPage page = page(
                     KeyRows.CHANGES + "?prefix=" + encoded(prefix) + "&from=" + next + "&skip=" + skip + "&to=" + upTo);
-            visit(page, visitor);
+            visitor.checkCancelled(); // even on an empty page
+            for (KeyValue kv : page.rows()) {
+                visitor.version(kv);
+            }
             next = page.revision();
             skip = page.skip();
-        }
-    }
-
-    private KeyPage pageUnlessCompacted(String target) throws CompactedException {
-        try {
-            return page(target);
-        } catch (AgentException e) {
-            if (e.code().equals("COMPACTED")) {
-                throw new CompactedException(String.valueOf(e.getMessage()));
-            }
-            throw e;
         }
     }
 
@@ -107,13 +120,6 @@ public final class NodeKeys implements KeyVersions {
 
     private static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
-    }
-
-    private static void visit(KeyPage page, Visitor visitor) throws IOException {
-        visitor.checkCancelled(); // check for cancellation even on an empty page
-        for (KeyValue kv : page.rows()) {
-            visitor.version(kv);
-        }
     }
 
     @Override

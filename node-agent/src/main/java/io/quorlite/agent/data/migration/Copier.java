@@ -1,8 +1,12 @@
 package io.quorlite.agent.data.migration;
 
+import io.quorlite.agent.data.keys.ComparedKey;
+import io.quorlite.agent.data.keys.KeyMerge;
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.kvstore.index.IndexSize;
+import io.quorlite.mvcc.KeyValue;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,19 +30,20 @@ public final class Copier {
 
     /** Scans the source and returns a summary of what would be copied. Changes nothing. */
     public Contents scan(LongConsumer progress) {
-        try (EntryCursor entries = new FilteredEntries(source.entries())) {
+        try (KeyReader entries = source.copiedKeys().checkingOrder()) {
             long keys = 0;
             long bytes = 0;
             long leased = 0;
             long keyBytes = 0;
             KeySample tooLarge = new KeySample();
-            for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
+            for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
                 keys++;
-                bytes += entry.bytes();
-                keyBytes += entry.key().size();
-                leased += entry.isLeased() ? 1 : 0;
-                if (entry.bytes() > target.entryBytesMax()) {
-                    tooLarge.add(entry.name() + " (" + entry.bytes() + " bytes)");
+                long size = (long) entry.key().length() + entry.valueLength();
+                bytes += size;
+                keyBytes += entry.key().length();
+                leased += entry.lease() != 0 ? 1 : 0;
+                if (size > target.entryBytesMax()) {
+                    tooLarge.add(entry.key() + " (" + size + " bytes)");
                 }
                 progress.accept(keys);
             }
@@ -60,14 +65,14 @@ public final class Copier {
      */
     public long copy(LongConsumer progress) {
         target.begin();
-        try (EntryCursor wanted = new FilteredEntries(source.entries());
-                EntryCursor present = target.entries()) {
+        try (KeyReader wanted = source.copiedKeys();
+                KeyReader present = target.entries()) {
             copiedRevision = wanted.revision();
-            MergeCursor pairs = new MergeCursor(wanted, present);
+            KeyMerge pairs = new KeyMerge(wanted, present);
             long seen = 0;
             long written = 0;
-            while (pairs.next()) {
-                written += syncKey(pairs.inSource(), pairs.inTarget()) ? 1 : 0;
+            for (ComparedKey pair = pairs.next(); pair != null; pair = pairs.next()) {
+                written += syncKey(pair) ? 1 : 0;
                 progress.accept(++seen);
             }
             target.flush();
@@ -75,8 +80,10 @@ public final class Copier {
         }
     }
 
-    private boolean syncKey(@Nullable Entry wanted, @Nullable Entry present) {
-        if (wanted != null && present != null && wanted.hasSameContent(present)) {
+    private boolean syncKey(ComparedKey pair) {
+        KeyValue wanted = pair.wanted();
+        KeyValue present = pair.current();
+        if (wanted != null && pair.isEqual()) {
             var unused =
                     grantLease(wanted); // an earlier run has copied the key, and nothing has renewed its lease since
             return false;
@@ -85,12 +92,12 @@ public final class Copier {
             throw new AgentException(
                     ExitCode.CONFLICT,
                     "WRITTEN_TO",
-                    "Another client wrote key " + present.name() + " to " + target.name()
+                    "Another client wrote key " + pair.key() + " to " + target.name()
                             + " after the copy began. The copy stopped without overwriting the key.",
                     "");
         }
         if (wanted == null) {
-            target.delete(Objects.requireNonNull(present).key());
+            target.delete(pair.key());
             return true;
         }
         if (!grantLease(wanted)) {
@@ -101,12 +108,12 @@ public final class Copier {
     }
 
     /** Grants the key's lease in the target, if it has one. Returns false if the lease expired after the key was listed. */
-    private boolean grantLease(Entry wanted) {
-        long seconds = wanted.isLeased() ? source.ttlSeconds(wanted.lease()) : 0;
+    private boolean grantLease(KeyValue wanted) {
+        long seconds = wanted.lease() != 0 ? source.ttlSeconds(wanted.lease()) : 0;
         if (seconds > 0) {
             target.grant(wanted.lease(), seconds);
         }
-        return seconds > 0 || !wanted.isLeased();
+        return seconds > 0 || wanted.lease() == 0;
     }
 
     /**
@@ -114,9 +121,9 @@ public final class Copier {
      * copied are reported separately from other mismatches, because repeating the copy transfers them.
      */
     public KeyComparison compare(LongConsumer progress) {
-        try (EntryCursor wanted = new FilteredEntries(source.entries());
-                EntryCursor present = target.entries()) {
-            MergeCursor pairs = new MergeCursor(wanted, present);
+        try (KeyReader wanted = source.copiedKeys();
+                KeyReader present = target.entries()) {
+            KeyMerge pairs = new KeyMerge(wanted, present);
             KeySample changed = new KeySample();
             KeySample wrong = new KeySample();
             long equal = 0;
@@ -124,26 +131,22 @@ public final class Copier {
             boolean allOwn = true;
             CopyReceipt.Digest digest = new CopyReceipt.Digest();
             long seen = 0;
-            while (pairs.next()) {
-                Entry sourceEntry = pairs.inSource();
-                Entry targetEntry = pairs.inTarget();
+            for (ComparedKey pair = pairs.next(); pair != null; pair = pairs.next()) {
+                KeyValue sourceEntry = pair.wanted();
+                KeyValue targetEntry = pair.current();
                 if (targetEntry != null) {
                     digest.add(targetEntry);
                 }
-                if (sourceEntry != null
-                        && targetEntry != null
-                        && sourceEntry.hasSameContent(targetEntry)
-                        && hasSufficientTtl(sourceEntry)) {
+                if (sourceEntry != null && pair.isEqual()                        && hasSufficientTtl(sourceEntry)) {
                     equal++;
                 } else if (hasExpired(sourceEntry, targetEntry)) {
                     expired++;
                     allOwn &= targetEntry == null || target.wrote(targetEntry);
                 } else {
-                    Entry either = Objects.requireNonNull(sourceEntry == null ? targetEntry : sourceEntry);
-                    long written = sourceEntry == null ? wanted.revision() : sourceEntry.revision();
+                    long written = sourceEntry == null ? wanted.revision() : sourceEntry.modRevision();
                     boolean changedAfterCopy =
                             written > copiedRevision && (targetEntry == null || target.wrote(targetEntry));
-                    (changedAfterCopy ? changed : wrong).add(either.name());
+                    (changedAfterCopy ? changed : wrong).add(pair.key().toString());
                 }
                 progress.accept(++seen);
             }
@@ -170,23 +173,23 @@ public final class Copier {
      * Returns whether the key has no lease, or its lease's granted TTL in the target is at least that in the source. It
      * may be longer, because the target may enforce a minimum TTL.
      */
-    private boolean hasSufficientTtl(Entry entry) {
-        return !entry.isLeased() || target.ttlSeconds(entry.lease()) >= source.ttlSeconds(entry.lease());
+    private boolean hasSufficientTtl(KeyValue entry) {
+        return entry.lease() == 0 || target.ttlSeconds(entry.lease()) >= source.ttlSeconds(entry.lease());
     }
 
     /**
      * Returns whether a key's source and target entries differ because the key's lease has expired in one of the two
      * stores. An entry is null if its store lacks the key.
      */
-    private boolean hasExpired(@Nullable Entry sourceEntry, @Nullable Entry targetEntry) {
+    private boolean hasExpired(@Nullable KeyValue sourceEntry, @Nullable KeyValue targetEntry) {
         if (sourceEntry == null) {
-            Entry copied = Objects.requireNonNull(targetEntry);
-            return copied.isLeased() && source.mayHaveExpired(copied.lease());
+            KeyValue copied = Objects.requireNonNull(targetEntry);
+            return copied.lease() != 0 && source.mayHaveExpired(copied.lease());
         }
         // The target also reports a lease as expired if it was never granted there. That happens for keys written to
         // the source after the copy, so exclude those.
-        return sourceEntry.isLeased()
-                && sourceEntry.revision() <= copiedRevision
+        return sourceEntry.lease() != 0
+                && sourceEntry.modRevision() <= copiedRevision
                 && target.hasExpired(sourceEntry.lease());
     }
 

@@ -1,13 +1,14 @@
 package io.quorlite.agent.data.migration;
 
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.Sha256;
+import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -54,23 +55,15 @@ public record CopyReceipt(long revision, String digest) {
      * keys in key order.
      */
     static final class Digest {
-        private final MessageDigest sha256;
+        private final MessageDigest sha256 = Sha256.newDigest();
 
-        Digest() {
-            try {
-                sha256 = MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-                throw new AssertionError("every JDK has SHA-256", e);
-            }
-        }
-
-        void add(Entry entry) {
-            if (!entry.isLeased()) {
+        void add(KeyValue entry) {
+            if (entry.lease() == 0) {
                 sha256.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                        .putLong(entry.revision())
-                        .putInt(entry.key().size())
+                        .putLong(entry.modRevision())
+                        .putInt(entry.key().length())
                         .array());
-                sha256.update(entry.key().asReadOnlyByteBuffer());
+                sha256.update(entry.key().unsafeArray());
             }
         }
 

@@ -1,12 +1,11 @@
 package io.quorlite.agent.data.migration;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.etcd.proto.kv.KeyValue;
 import io.quorlite.etcd.proto.rpc.Compare;
 import io.quorlite.etcd.proto.rpc.DeleteRangeRequest;
 import io.quorlite.etcd.proto.rpc.LeaseGrantRequest;
@@ -18,6 +17,8 @@ import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.proto.rpc.TxnResponse;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.KeyValue;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public final class CopyTarget implements AutoCloseable {
      * The prefix of the marker key, which exists in the target while an import or export is unfinished. The
      * {@code --prefix} of the copied keys is appended to it.
      */
-    static final ByteString MARKER_PREFIX = ByteString.copyFromUtf8("quorlite/copying");
+    static final Bytes MARKER_PREFIX = Bytes.utf8("quorlite/copying");
 
     /** The maximum number of operations per transaction, by default in both etcd and Quorlite. */
     private static final int OPERATIONS_MAX = 128;
@@ -82,7 +83,7 @@ public final class CopyTarget implements AutoCloseable {
     private CopyTarget(EtcdConnection etcd, KeyRange range, Bytes prefix) {
         this.etcd = etcd;
         this.range = range;
-        this.markerKey = MARKER_PREFIX.concat(UnsafeByteOperations.unsafeWrap(prefix.unsafeArray()));
+        this.markerKey = EtcdConnection.bytes(MARKER_PREFIX.concat(prefix));
         if (etcd.isKine()) {
             etcd.close();
             throw new AgentException(
@@ -141,9 +142,9 @@ public final class CopyTarget implements AutoCloseable {
      */
     public boolean follow(CopyReceipt finished) {
         CopyReceipt.Digest digest = new CopyReceipt.Digest();
-        try (EntryCursor present = entries()) {
-            for (Entry entry = present.next(); entry != null; entry = present.next()) {
-                if (entry.revision() > finished.revision()) {
+        try (KeyReader present = entries()) {
+            for (KeyValue entry = present.next(); entry != null; entry = present.next()) {
+                if (entry.modRevision() > finished.revision()) {
                     return false;
                 }
                 digest.add(entry);
@@ -159,7 +160,7 @@ public final class CopyTarget implements AutoCloseable {
                 ExitCode.CONFLICT,
                 "NOT_EMPTY",
                 "Refused: the target must be empty, but " + etcd.name() + " already has keys (" + sample.getCount()
-                        + " in total, such as " + Entry.text(sample.getKvs(0).getKey()) + "). Nothing was changed.",
+                        + " in total, such as " + EtcdConnection.bytes(sample.getKvs(0).getKey()) + "). Nothing was changed.",
                 hint);
     }
 
@@ -194,14 +195,14 @@ public final class CopyTarget implements AutoCloseable {
                     "Cannot start the copy: another client has begun writing to " + etcd.name() + ".",
                     "");
         }
-        String[] fields = marker.getValue().toStringUtf8().split(" ", -1);
-        boolean first = fields.length > 1 && fields[1].equals("0") && marker.getVersion() == 1;
+        String[] fields = new String(marker.valueArray(), StandardCharsets.UTF_8).split(" ", -1);
+        boolean first = fields.length > 1 && fields[1].equals("0") && marker.version() == 1;
         long stored = fields.length > 2 && fields[2].matches("\\d{1,18}")
                 ? Long.parseLong(fields[2])
                 : 0; // release 0.2 did not store this revision in the marker key
         // the transaction that created the marker key checked that no other client's keys exist
-        ownThrough = first ? marker.getModRevision() : stored;
-        committed(marker.getModRevision());
+        ownThrough = first ? marker.modRevision() : stored;
+        committed(marker.modRevision());
     }
 
     private void committed(long revision) {
@@ -221,29 +222,12 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Opens a cursor over the target's keys in the copied range, excluding the marker key that flags an unfinished
+     * Opens a reader of the target's keys in the copied range, excluding the marker key that flags an unfinished
      * copy.
      */
-    EntryCursor entries() {
-        EntryCursor all = new EtcdEntries(etcd, range);
-        return new EntryCursor() {
-            @Override
-            public long revision() {
-                return all.revision();
-            }
-
-            @Override
-            public @Nullable Entry next() {
-                Entry entry = all.next();
-                return entry != null && entry.key().equals(markerKey) ? all.next() : entry;
-            }
-
-            @Override
-            public void close() {
-                renewals.close();
-                all.close();
-            }
-        };
+    KeyReader entries() {
+        Bytes marker = EtcdConnection.bytes(markerKey);
+        return new EtcdEntries(etcd, range).filter(kv -> !kv.key().equals(marker));
     }
 
     /**
@@ -253,18 +237,18 @@ public final class CopyTarget implements AutoCloseable {
      *
      * @throws AgentException if that revision has been compacted
      */
-    boolean wrote(Entry entry) {
-        if (entry.revision() <= ownThrough || entry.revision() == markerRevision) {
+    boolean wrote(KeyValue entry) {
+        if (entry.modRevision() <= ownThrough || entry.modRevision() == markerRevision) {
             return true;
         }
         RangeRequest markerAtRevision = RangeRequest.newBuilder()
                 .setKey(markerKey)
-                .setRevision(entry.revision())
+                .setRevision(entry.modRevision())
                 .build();
         return etcd.withRetries(() -> {
             try {
                 RangeResponse marker = etcd.keys().range(markerAtRevision);
-                return marker.getKvsCount() == 1 && marker.getKvs(0).getModRevision() == entry.revision();
+                return marker.getKvsCount() == 1 && marker.getKvs(0).getModRevision() == entry.modRevision();
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.OUT_OF_RANGE) {
                     throw new AgentException(
@@ -272,7 +256,7 @@ public final class CopyTarget implements AutoCloseable {
                             "WRITTEN_TO",
                             "Another client has written to " + etcd.name()
                                     + " during the copy, and the target's history was compacted, so the copy"
-                                    + " cannot tell whether that client was the one that wrote " + entry.name()
+                                    + " cannot tell whether that client was the one that wrote " + entry.key()
                                     + ". Nothing was overwritten.",
                             "Copy again into an empty target.");
                 }
@@ -317,13 +301,13 @@ public final class CopyTarget implements AutoCloseable {
         renewals.keep(lease, seconds);
     }
 
-    void put(Entry entry) {
-        add(putting(entry.key(), entry.value(), entry.lease()));
+    void put(KeyValue entry) {
+        add(putting(EtcdConnection.bytes(entry.key()), EtcdConnection.bytes(entry.value()), entry.lease()));
     }
 
-    void delete(ByteString key) {
+    void delete(Bytes key) {
         add(RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(EtcdConnection.bytes(key)))
                 .build());
     }
 
@@ -383,8 +367,8 @@ public final class CopyTarget implements AutoCloseable {
                 return response.getHeader().getRevision();
             }
             KeyValue marker = readMarker(); // an earlier attempt may have committed although its response was lost
-            if (marker == null ? number == -1 : marker.getValue().equals(markerValue(number))) {
-                return marker == null ? response.getHeader().getRevision() : marker.getModRevision();
+            if (marker == null ? number == -1 : EtcdConnection.bytes(marker.value()).equals(markerValue(number))) {
+                return marker == null ? response.getHeader().getRevision() : marker.modRevision();
             }
             throw new AgentException(
                     ExitCode.CONFLICT,
@@ -411,7 +395,7 @@ public final class CopyTarget implements AutoCloseable {
     private @Nullable KeyValue readMarker() {
         RangeResponse response = etcd.withRetries(() ->
                 etcd.keys().range(RangeRequest.newBuilder().setKey(markerKey).build()));
-        return response.getKvsCount() == 0 ? null : response.getKvs(0);
+        return response.getKvsCount() == 0 ? null : etcd.keyValue(response.getKvs(0));
     }
 
     private ByteString markerValue(long number) {

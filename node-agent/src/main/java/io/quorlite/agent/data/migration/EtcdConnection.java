@@ -31,6 +31,7 @@ import io.quorlite.etcd.proto.rpc.StatusRequest;
 import io.quorlite.etcd.proto.rpc.StatusResponse;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.KeyValue;
 import io.quorlite.replication.PeerAddress;
 import java.io.File;
 import java.util.concurrent.TimeUnit;
@@ -267,8 +268,20 @@ public final class EtcdConnection implements AutoCloseable {
                 .setRangeEnd(range.to() == null ? ZERO : bytes(range.to()));
     }
 
-    private static ByteString bytes(Bytes bytes) {
+    static ByteString bytes(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
+    }
+
+    static Bytes bytes(ByteString bytes) {
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    /** Converts a key of a response. Kine reports a TTL as the lease, and may report the version of a live key as 0. */
+    KeyValue keyValue(io.quorlite.etcd.proto.kv.KeyValue found) {
+        Bytes key = bytes(found.getKey());
+        long lease = isKine() ? KineLeases.id(found.getLease(), key) : found.getLease();
+        long version = Math.max(1, found.getVersion());
+        return new KeyValue(key, bytes(found.getValue()), found.getCreateRevision(), found.getModRevision(), version, lease);
     }
 
     /**

@@ -3,21 +3,22 @@ package io.quorlite.agent.data.migration;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.etcd.proto.kv.KeyValue;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.RangeResponse;
 import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.KeyValue;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor that reads a store's keys with paginated etcd Range requests, sizing each page to about {@link #PAGE_BYTES}.
+ * A reader of a store's keys that sends paginated etcd Range requests, sizing each page to about {@link #PAGE_BYTES}.
  * Uses only request options that kine, the SQL-backed etcd shim, also supports.
  */
-final class EtcdEntries implements EntryCursor {
+final class EtcdEntries implements KeyReader {
     private static final long PAGE_BYTES = 4 << 20;
     /**
      * The maximum number of keys per Range request, the same as in kube-apiserver. The page size is estimated from
@@ -33,7 +34,7 @@ final class EtcdEntries implements EntryCursor {
     private int limit = 50;
     private boolean more;
 
-    /** Opens a cursor at the store's current revision. */
+    /** Opens a reader at the store's current revision. */
     EtcdEntries(EtcdConnection etcd, KeyRange range) {
         this.etcd = etcd;
         this.range = range;
@@ -46,16 +47,11 @@ final class EtcdEntries implements EntryCursor {
     }
 
     @Override
-    public @Nullable Entry next() {
+    public @Nullable KeyValue next() {
         while (page.isEmpty() && more) {
             fetch(revision);
         }
-        KeyValue found = page.poll();
-        if (found == null) {
-            return null;
-        }
-        long lease = etcd.isKine() ? KineLeases.id(found.getLease(), found.getKey()) : found.getLease();
-        return new Entry(found.getKey(), found.getValue(), lease, found.getModRevision());
+        return page.poll();
     }
 
     /**
@@ -67,9 +63,9 @@ final class EtcdEntries implements EntryCursor {
         RangeResponse response = etcd.withRetries(() -> range(atRevision));
         more = response.getMore();
         long bytes = 1;
-        for (KeyValue found : response.getKvsList()) {
+        for (var found : response.getKvsList()) {
             if (!found.getKey().equals(last)) { // old versions of kine repeat the previous page's last key
-                page.add(found);
+                page.add(etcd.keyValue(found));
                 last = found.getKey();
             }
             bytes += found.getSerializedSize();

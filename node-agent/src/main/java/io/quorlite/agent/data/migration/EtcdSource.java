@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.migration;
 
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 
@@ -31,7 +32,7 @@ public final class EtcdSource implements CopySource {
     }
 
     @Override
-    public EntryCursor entries() {
+    public KeyReader entries() {
         return new EtcdEntries(etcd, range);
     }
 

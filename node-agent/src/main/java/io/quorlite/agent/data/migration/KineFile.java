@@ -1,11 +1,12 @@
 package io.quorlite.agent.data.migration;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
+import io.quorlite.agent.data.keys.KeyReader;
+import io.quorlite.agent.data.keys.SortedKeys;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,11 +26,11 @@ final class KineFile implements CopySource {
     private static final int BUSY_MILLIS = 10_000;
 
     private final Path file;
-    private final ByteString prefix;
+    private final Bytes prefix;
 
     KineFile(Path file, Bytes prefix) {
         this.file = file;
-        this.prefix = UnsafeByteOperations.unsafeWrap(prefix.unsafeArray());
+        this.prefix = prefix;
     }
 
     /** Returns whether the SQLite file contains kine's table. */
@@ -81,7 +82,7 @@ final class KineFile implements CopySource {
     }
 
     @Override
-    public EntryCursor entries() {
+    public KeyReader entries() {
         try {
             boolean inUse = isInUse(file);
             return new Rows(connect(file, inUse), inUse);
@@ -107,8 +108,8 @@ final class KineFile implements CopySource {
     @Override
     public void close() {}
 
-    /** A cursor that reads in one transaction, so that it sees a consistent state despite concurrent writes. */
-    private final class Rows implements EntryCursor {
+    /** A reader that uses one transaction, so that it sees a consistent state despite concurrent writes. */
+    private final class Rows implements KeyReader {
         private final Connection connection;
         private final PreparedStatement read;
         private final ResultSet newest;
@@ -148,10 +149,10 @@ final class KineFile implements CopySource {
         }
 
         @Override
-        public @Nullable Entry next() {
+        public @Nullable KeyValue next() {
             try {
                 while (newest.next()) {
-                    Entry entry = read(newest.getLong(1));
+                    KeyValue entry = read(newest.getLong(1));
                     if (entry != null && !entry.key().startsWith(prefix)) {
                         break;
                     }
@@ -177,19 +178,15 @@ final class KineFile implements CopySource {
         }
 
         /** Reads the row with the given ID. Returns null if the row marks a deletion. */
-        private @Nullable Entry read(long id) throws SQLException {
+        private @Nullable KeyValue read(long id) throws SQLException {
             read.setLong(1, id);
             try (ResultSet row = read.executeQuery()) {
                 if (!row.next()) {
                     return null;
                 }
-                ByteString key = bytes(row.getBytes(1));
-                return new Entry(key, bytes(row.getBytes(2)), KineLeases.id(row.getLong(3), key), id);
+                Bytes key = SortedKeys.bytes(row, 1);
+                return new KeyValue(key, SortedKeys.bytes(row, 2), id, id, 1, KineLeases.id(row.getLong(3), key));
             }
-        }
-
-        private static ByteString bytes(byte @Nullable [] bytes) {
-            return bytes == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(bytes);
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.quorlite.agent.data.migration;
 
-import com.google.protobuf.ByteString;
+import io.quorlite.mvcc.Bytes;
 
 /**
  * Synthesizes lease IDs for kine's keys. Kine has no leases and stores only a TTL per key. Keys with the same TTL are
@@ -11,8 +11,9 @@ final class KineLeases {
 
     private KineLeases() {}
 
-    static long id(long seconds, ByteString key) {
-        return seconds <= 0 ? 0 : seconds * GROUPS + Math.floorMod(key.hashCode(), GROUPS);
+    static long id(long seconds, Bytes key) {
+        int hash = EtcdConnection.bytes(key).hashCode(); // must not change: a resumed copy compares lease IDs
+        return seconds <= 0 ? 0 : seconds * GROUPS + Math.floorMod(hash, GROUPS);
     }
 
     static long ttlSeconds(long lease) {

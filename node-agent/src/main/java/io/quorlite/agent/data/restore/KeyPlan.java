@@ -1,6 +1,7 @@
 package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.data.keys.FileKeys;
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The writes that bring a selection of keys back to an earlier state. Not thread-safe. */
@@ -33,7 +35,7 @@ public final class KeyPlan implements AutoCloseable {
 
     /** Creates an empty plan. Call one of the {@code compare} methods next. */
     public KeyPlan(RestoreTarget target, ScratchSpace scratch) throws SQLException {
-        this.diff = KeyDiff.open(scratch, true);
+        this.diff = new KeyDiff(scratch);
         this.target = target;
     }
 
@@ -57,25 +59,23 @@ public final class KeyPlan implements AutoCloseable {
             backup.latest(kv -> {
                 step.run();
                 if (selection.contains(kv.key())) {
-                    diff.addWanted(kv);
+                    diff.add(diff.wanted(), kv);
                     noteTerminating(selection, kv, terminatingInBackup);
                 }
             });
             requireMatches(selection);
             for (Lease lease : backup.leases()) {
-                diff.addLease(lease.id(), lease.ttlSeconds());
+                diff.wanted().addLease(lease.id(), lease.ttlSeconds());
             }
         }
-        for (Bytes prefix : scannedPrefixes) {
-            target.read(prefix, kv -> {
-                step.run();
-                if (selection.contains(kv.key())) {
-                    diff.addCurrent(kv);
-                    noteTerminating(selection, kv, terminatingNow);
-                }
-            });
-        }
-        summary = diff.compare(deletes, etcdPrefixes);
+        compareCurrent(deletes, kv -> {
+            step.run();
+            if (!selection.contains(kv.key())) {
+                return false;
+            }
+            noteTerminating(selection, kv, terminatingNow);
+            return true;
+        });
     }
 
     /** Compares the keys that an earlier partial restore saved with those of the cluster. Other keys stay. */
@@ -83,15 +83,18 @@ public final class KeyPlan implements AutoCloseable {
         scannedPrefixes.addAll(undo.scannedPrefixes());
         etcdPrefixes.addAll(undo.etcdPrefixes());
         undo.copyKeysTo(diff);
+        // a key that the undo file lists, but without a value, did not exist and is deleted
+        compareCurrent(true, kv -> {
+            step.run();
+            return undo.contains(kv.key());
+        });
+    }
+
+    private void compareCurrent(boolean deletes, Predicate<KeyValue> selected) throws IOException, SQLException {
         for (Bytes prefix : scannedPrefixes) {
-            target.read(prefix, kv -> {
-                step.run();
-                if (undo.contains(kv.key())) {
-                    diff.addCurrent(kv);
-                }
-            });
+            diff.compare(prefix, target.read(prefix).filter(selected), deletes);
         }
-        summary = diff.compare(false, etcdPrefixes);
+        summary = diff.summary(etcdPrefixes);
     }
 
     private static String onlyApiServer(FileKeys backup, Runnable step) throws IOException {
@@ -128,9 +131,9 @@ public final class KeyPlan implements AutoCloseable {
     }
 
     /** Rejects a selection that is probably mistyped. Restoring it would only delete keys. */
-    private void requireMatches(KeySelection selection) throws SQLException {
+    private void requireMatches(KeySelection selection) {
         for (Bytes prefix : selection.prefixes()) {
-            if (!diff.anyWanted(prefix, key -> true)) {
+            if (!anyWanted(prefix, key -> true)) {
                 throw noMatch("no key with the prefix " + KeyText.of(prefix), "");
             }
         }
@@ -138,13 +141,19 @@ public final class KeyPlan implements AutoCloseable {
             boolean found = false;
             for (String prefix : etcdPrefixes) {
                 found = found
-                        || diff.anyWanted(KeyText.parse(prefix), key -> namespace.equals(selection.namespaceOf(key)));
+                        || anyWanted(KeyText.parse(prefix), key -> namespace.equals(selection.namespaceOf(key)));
             }
             if (!found) {
                 throw noMatch(
                         "no namespace " + namespace + " under " + String.join(", ", etcdPrefixes),
                         " If the API server has another --etcd-prefix, pass that option here too.");
             }
+        }
+    }
+
+    private boolean anyWanted(Bytes prefix, Predicate<Bytes> condition) {
+        try (KeyReader matches = diff.wanted().read(prefix, 0).filter(kv -> condition.test(kv.key()))) {
+            return matches.next() != null;
         }
     }
 
@@ -186,13 +195,13 @@ public final class KeyPlan implements AutoCloseable {
         KeyWriter writer = new KeyWriter(target, progress);
         WriteOrder.forEach(diff, diff.kubernetesKeys(etcdPrefixes), change -> {
             long lease = change.wanted() == null ? 0 : change.wanted().lease();
-            writer.add(change, lease == 0 ? 0 : diff.leaseTtlSeconds(lease));
+            writer.add(change, lease == 0 ? 0 : diff.wanted().leaseTtl(lease).orElse(0));
         });
         return writer.finish();
     }
 
     @Override
-    public void close() throws SQLException {
+    public void close() {
         diff.close();
     }
 }

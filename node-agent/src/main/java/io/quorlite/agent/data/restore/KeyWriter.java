@@ -2,6 +2,7 @@ package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.admin.api.KeyWrite;
 import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
+import io.quorlite.agent.data.keys.ComparedKey;
 import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.mvcc.KeyValue;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ public final class KeyWriter {
     }
 
     /** Adds a change. {@code leaseTtlSeconds} is 0 if the wanted key has no lease. */
-    void add(KeyChange change, long leaseTtlSeconds) throws InterruptedException {
+    void add(ComparedKey change, long leaseTtlSeconds) throws InterruptedException {
         String key = KeyText.of(change.key());
         long revision = change.current() == null ? 0 : change.current().modRevision();
         KeyValue wanted = change.wanted();

@@ -4,7 +4,7 @@ import io.quorlite.agent.admin.api.KeyWrite;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
-import io.quorlite.agent.data.keys.KeyVersions;
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.data.keys.NodeKeys;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.http.AdminResponse;
@@ -60,9 +60,9 @@ public final class RestoreTarget {
                 node.get("/v1/node", NodeStatus.class, timeout).clusterId(), 16);
     }
 
-    /** Visits the current keys with a prefix. They need not be from one revision, because each write is conditional. */
-    void read(Bytes prefix, KeyVersions.Visitor visitor) throws IOException {
-        new NodeKeys(node, KeyText.of(prefix), timeout).latest(visitor);
+    /** Reads the current keys with a prefix. They need not be from one revision, because each write is conditional. */
+    KeyReader read(Bytes prefix) {
+        return new NodeKeys(node, KeyText.of(prefix), timeout).read(0);
     }
 
     /** Returns the granted TTL of each lease in seconds, or 0 for a lease that does not exist. */

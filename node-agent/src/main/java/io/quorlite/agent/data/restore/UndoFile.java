@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.restore;
 
+import io.quorlite.agent.data.keys.SortedKeys;
 import io.quorlite.agent.sql.shell.SqlErrors;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
@@ -98,34 +99,31 @@ public final class UndoFile implements AutoCloseable {
         return texts("SELECT prefix FROM etcd_prefixes");
     }
 
-    boolean contains(Bytes key) throws IOException {
+    boolean contains(Bytes key) {
         try {
             findKey.setBytes(1, key.unsafeArray());
             try (ResultSet row = findKey.executeQuery()) {
                 return row.next();
             }
         } catch (SQLException e) {
-            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+            throw new AgentException(ExitCode.INTERNAL_ERROR, "cannot read " + file + ": " + e.getMessage());
         }
     }
 
     /** Adds the saved keys and leases to a comparison, as its wanted state. */
     void copyKeysTo(KeyDiff diff) throws SQLException, IOException {
         try (Statement statement = connection.createStatement()) {
-            try (ResultSet rows = statement.executeQuery("SELECT key, create_revision, lease, value FROM keys")) {
+            try (ResultSet rows = statement.executeQuery(
+                    "SELECT key, create_revision, lease, value FROM keys WHERE create_revision IS NOT NULL")) {
                 while (rows.next()) {
-                    Bytes key = KeyDiff.bytes(rows, 1);
+                    Bytes key = SortedKeys.bytes(rows, 1);
                     long created = rows.getLong(2);
-                    if (rows.wasNull()) {
-                        diff.addUnwanted(key);
-                    } else {
-                        diff.addWanted(new KeyValue(key, KeyDiff.bytes(rows, 4), created, created, 1, rows.getLong(3)));
-                    }
+                    diff.add(diff.wanted(), new KeyValue(key, SortedKeys.bytes(rows, 4), created, created, 1, rows.getLong(3)));
                 }
             }
             try (ResultSet rows = statement.executeQuery("SELECT id, ttl_seconds FROM leases")) {
                 while (rows.next()) {
-                    diff.addLease(rows.getLong(1), rows.getLong(2));
+                    diff.wanted().addLease(rows.getLong(1), rows.getLong(2));
                 }
             }
         }

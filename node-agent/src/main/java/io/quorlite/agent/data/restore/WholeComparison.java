@@ -2,7 +2,12 @@ package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.agent.data.keys.ScratchSpace;
+import io.quorlite.agent.data.keys.SortedKeys;
+import io.quorlite.internal.support.Sha256;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
+import java.security.MessageDigest;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,18 +24,24 @@ public final class WholeComparison {
      */
     public static ChangeSummary of(KeyVersions backup, @Nullable KeyVersions current, ScratchSpace scratch, Runnable step)
             throws IOException, SQLException {
-        try (KeyDiff diff = KeyDiff.open(scratch, false)) {
-            backup.latest(kv -> {
-                step.run();
-                diff.addWanted(kv);
-            });
+        try (KeyDiff diff = new KeyDiff(scratch);
+                SortedKeys currentKeys = diff.newKeys()) {
+            addDigests(backup, diff, diff.wanted(), step);
             if (current != null) {
-                current.latest(kv -> {
-                    step.run();
-                    diff.addCurrent(kv);
-                });
+                addDigests(current, diff, currentKeys, step);
             }
-            return diff.compare(true, List.of());
+            diff.compare(Bytes.EMPTY, currentKeys.read(Bytes.EMPTY, 0), true);
+            return diff.summary(List.of());
         }
+    }
+
+    /** Adds the keys with the SHA-256 of each value instead of the value, which saves scratch space. */
+    private static void addDigests(KeyVersions from, KeyDiff diff, SortedKeys to, Runnable step) throws IOException {
+        MessageDigest sha256 = Sha256.newDigest();
+        from.latest(kv -> {
+            step.run();
+            Bytes digest = Bytes.wrap(sha256.digest(kv.value().unsafeArray()));
+            diff.add(to, new KeyValue(kv.key(), digest, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease()));
+        });
     }
 }

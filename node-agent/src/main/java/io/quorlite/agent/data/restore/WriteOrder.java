@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.restore;
 
+import io.quorlite.agent.data.keys.ComparedKey;
 import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.agent.support.kubernetes.KubernetesKey;
 import io.quorlite.agent.support.kubernetes.KubernetesLayout;
@@ -39,7 +40,7 @@ final class WriteOrder {
 
     /** Receives the changes in the order in which they must be written. */
     interface Visitor {
-        void visit(KeyChange change) throws SQLException, InterruptedException;
+        void visit(ComparedKey change) throws SQLException, InterruptedException;
     }
 
     /** Visits all changes of a finished comparison. Can be called once for each comparison. */

@@ -1,6 +1,5 @@
 package io.quorlite.agent.sql.kvsql;
 
-import io.quorlite.agent.data.keys.CompactedException;
 import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.agent.data.keys.KeyVersions.Extent;
 import io.quorlite.agent.data.keys.ScratchSpace;
@@ -190,9 +189,12 @@ public final class KeyTables implements Database {
                     load(HISTORY, extent.revision(), extent);
                 }
                 return;
-            } catch (CompactedException e) {
+            } catch (AgentException e) {
+                if (!e.code().equals(KeyVersions.COMPACTED)) {
+                    throw e;
+                }
                 if (pinned > 0 || attempt == ATTEMPTS) {
-                    throw new AgentException(ExitCode.USAGE, "COMPACTED", String.valueOf(e.getMessage()), "");
+                    throw new AgentException(ExitCode.USAGE, e.code(), String.valueOf(e.getMessage()), "");
                 }
             }
         }
@@ -209,7 +211,7 @@ public final class KeyTables implements Database {
         }
     }
 
-    private void load(String table, long revision, Extent extent) throws SQLException, IOException, CompactedException {
+    private void load(String table, long revision, Extent extent) throws SQLException, IOException {
         long loaded = loaded(table);
         if (loaded == revision) {
             return;
@@ -225,7 +227,7 @@ public final class KeyTables implements Database {
                     copyHistory(loaded, extent, incremental);
                 }
                 recordLoaded(table, revision);
-            } catch (SQLException | IOException | CompactedException | RuntimeException e) {
+            } catch (SQLException | IOException | RuntimeException e) {
                 statement.execute("ROLLBACK TO copy");
                 throw e;
             } finally {
@@ -236,7 +238,7 @@ public final class KeyTables implements Database {
     }
 
     private void copyKeys(long loaded, long revision, boolean incremental)
-            throws SQLException, IOException, CompactedException {
+            throws SQLException, IOException {
         try (CopiedRows current = CopiedRows.newestOf(connection, "store.current", copying)) {
             if (incremental) {
                 source.changes(loaded, revision, current);
@@ -253,7 +255,7 @@ public final class KeyTables implements Database {
      * changes are gone.
      */
     private void copyHistory(long loaded, Extent extent, boolean incremental)
-            throws SQLException, IOException, CompactedException {
+            throws SQLException, IOException {
         if (!incremental) {
             execute("DELETE FROM store.versions");
             if (extent.compacted() > 0) {

@@ -4,7 +4,7 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.auth.AuthChange;
 import io.quorlite.auth.Caller;
@@ -102,10 +102,11 @@ class CopierTest {
             target.grant(lease, 3); // as if the source's lease had this TTL, and its owner renewed it
             long later = to.store().grantLease(0, 4).join().id();
 
-            new Copier(source, target)
-                    .copy(keys -> await(
-                            "a longer lease to expire",
-                            () -> !to.store().leases().join().contains(later)));
+            Copier copier = new Copier(source, target);
+            copier.copy(SILENT);
+            copier.compare(keys -> await(
+                    "a longer lease to expire",
+                    () -> !to.store().leases().join().contains(later)));
 
             assertThat(to.stored()).containsKeys(Bytes.utf8("a"), Bytes.utf8("b"));
         }
@@ -225,9 +226,9 @@ class CopierTest {
                 CopyTarget other = to.target()) {
             new Copier(source, one).copy(SILENT);
             other.begin();
-            one.put(new Entry(ByteString.copyFromUtf8("b"), ByteString.EMPTY, 0, 1));
+            one.put(new KeyValue(Bytes.utf8("b"), Bytes.EMPTY, 1, 1, 1, 0));
             one.flush();
-            other.put(new Entry(ByteString.copyFromUtf8("c"), ByteString.EMPTY, 0, 1));
+            other.put(new KeyValue(Bytes.utf8("c"), Bytes.EMPTY, 1, 1, 1, 0));
             assertThatThrownBy(other::flush).hasMessageContaining("is in progress, so this copy has stopped");
             assertThatThrownBy(other::finish).hasMessageContaining("is in progress, so this copy has stopped");
         }
@@ -235,9 +236,9 @@ class CopierTest {
 
     @Test
     void skipsExpiredKeysAndReportsOversizedKeys() {
-        Entry over = new Entry(ByteString.copyFromUtf8("over"), ByteString.EMPTY, 1, 1);
-        Entry large = new Entry(ByteString.copyFromUtf8("large"), ByteString.copyFrom(new byte[1_572_800]), 0, 1);
-        Entry fits = new Entry(ByteString.copyFromUtf8("fits"), ByteString.copyFrom(new byte[1_572_700]), 0, 1);
+        KeyValue over = new KeyValue(Bytes.utf8("over"), Bytes.EMPTY, 1, 1, 1, 1);
+        KeyValue large = new KeyValue(Bytes.utf8("large"), Bytes.wrap(new byte[1_572_800]), 1, 1, 1, 0);
+        KeyValue fits = new KeyValue(Bytes.utf8("fits"), Bytes.wrap(new byte[1_572_700]), 1, 1, 1, 0);
         CopySource source = new MemorySource(List.of(fits, large, over));
         try (CopyTarget target = to.target()) {
             Contents contents = new Copier(source, target).scan(SILENT);
@@ -332,23 +333,23 @@ class CopierTest {
     }
 
     /** An in-memory source whose leases have all expired. */
-    private record MemorySource(List<Entry> all) implements CopySource {
+    private record MemorySource(List<KeyValue> all) implements CopySource {
         @Override
         public String name() {
             return "memory";
         }
 
         @Override
-        public EntryCursor entries() {
-            List<Entry> left = new ArrayList<>(all);
-            return new EntryCursor() {
+        public KeyReader entries() {
+            List<KeyValue> left = new ArrayList<>(all);
+            return new KeyReader() {
                 @Override
                 public long revision() {
                     return 1;
                 }
 
                 @Override
-                public @Nullable Entry next() {
+                public @Nullable KeyValue next() {
                     return left.isEmpty() ? null : left.remove(0);
                 }
 
@@ -379,9 +380,9 @@ class CopierTest {
         }
 
         @Override
-        public EntryCursor entries() {
-            EntryCursor all = source.entries();
-            return new EntryCursor() {
+        public KeyReader entries() {
+            KeyReader all = source.entries();
+            return new KeyReader() {
                 private int left = keys;
 
                 @Override
@@ -390,7 +391,7 @@ class CopierTest {
                 }
 
                 @Override
-                public @Nullable Entry next() {
+                public @Nullable KeyValue next() {
                     if (left-- == 0) {
                         throw new IllegalStateException("the source is gone");
                     }

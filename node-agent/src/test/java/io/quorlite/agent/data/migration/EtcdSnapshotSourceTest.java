@@ -3,9 +3,12 @@ package io.quorlite.agent.data.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,10 +71,10 @@ class EtcdSnapshotSourceTest {
     private List<String> read(String prefix) throws Exception {
         List<String> found = new ArrayList<>();
         try (CopySource source = Sources.open(snapshot.toString(), Bytes.utf8(prefix), NONE);
-                EntryCursor entries = source.entries()) {
-            for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
-                found.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8() + " "
-                        + (entry.isLeased() ? source.ttlSeconds(entry.lease()) : 0));
+                KeyReader entries = source.entries()) {
+            for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
+                found.add(new String(entry.key().unsafeArray(), StandardCharsets.UTF_8) + "=" + new String(entry.value().unsafeArray(), StandardCharsets.UTF_8) + " "
+                        + (entry.lease() != 0 ? source.ttlSeconds(entry.lease()) : 0));
             }
         }
         return found;

@@ -3,7 +3,9 @@ package io.quorlite.agent.data.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +73,7 @@ class KineFileTest {
             statement.execute("PRAGMA journal_mode = DELETE");
             statement.execute("PRAGMA busy_timeout = 1");
             try (CopySource source = new KineFile(file, Bytes.utf8(""));
-                    EntryCursor entries = source.entries()) {
+                    KeyReader entries = source.entries()) {
                 assertThat(entries.next()).isNotNull();
                 assertThatThrownBy(() -> insert(kine, "/registry/z", 0, 0, "meanwhile"))
                         .hasMessageContaining("locked");
@@ -118,11 +120,11 @@ class KineFileTest {
     private static List<String> read(Path file, String prefix) throws Exception {
         List<String> found = new ArrayList<>();
         try (CopySource source = Sources.open(file.toString(), Bytes.utf8(prefix), NONE);
-                EntryCursor entries = new FilteredEntries(source.entries())) {
-            for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
-                found.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8()
-                        + (entry.isLeased() ? " (leased)" : ""));
-                if (entry.isLeased()) {
+                KeyReader entries = source.copiedKeys()) {
+            for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
+                found.add(new String(entry.key().unsafeArray(), StandardCharsets.UTF_8) + "=" + new String(entry.value().unsafeArray(), StandardCharsets.UTF_8)
+                        + (entry.lease() != 0 ? " (leased)" : ""));
+                if (entry.lease() != 0) {
                     assertThat(source.ttlSeconds(entry.lease())).isEqualTo(3660);
                 }
             }

@@ -32,11 +32,6 @@ class KeyTablesTest {
         }
 
         @Override
-        public void latest(Visitor visitor) {
-            keys(7, visitor);
-        }
-
-        @Override
         public void keys(long revision, Visitor visitor) {
             onPage.run();
             visitor.checkCancelled();
