@@ -1,9 +1,10 @@
 package io.quorlite.internal.command;
 
 import io.quorlite.auth.Caller;
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Txn;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -67,7 +68,7 @@ public final class CommandCodec {
      * @throws IllegalArgumentException if transactions are nested too deeply
      */
     public static byte[] encode(List<Proposal> proposals, int bytesExpected) {
-        ByteWriter out = new ByteWriter(HEADER_BYTES + bytesExpected);
+        ByteWriter out = new ByteWriter(HEADER_BYTES + bytesExpected, Integer.MAX_VALUE - Long.BYTES);
         out.octet(VERSION);
         out.fixedInt(proposals.size());
         for (Proposal proposal : proposals) {
@@ -75,7 +76,7 @@ public final class CommandCodec {
             out.number(proposal.id().sequence());
             writeCommand(out, proposal.command());
         }
-        return out.toByteArray();
+        return out.toBytes();
     }
 
     /**
@@ -85,7 +86,7 @@ public final class CommandCodec {
      *     an unknown version
      */
     public static List<Proposal> decode(byte[] entry) {
-        ByteReader in = new ByteReader(entry);
+        ByteReader in = new ByteReader(entry, problem -> new MalformedCommandException("malformed log entry: " + problem));
         int version = in.octet();
         if (version != VERSION) {
             throw new MalformedCommandException(
@@ -135,9 +136,9 @@ public final class CommandCodec {
             writeCommand(out, by.command());
         } else if (command instanceof Command.Login login) {
             out.octet(LOGIN);
-            out.bytes(Bytes.utf8(login.user()));
+            out.text(login.user());
             out.number(login.since());
-            out.bytes(login.token());
+            out.blob(login.token().unsafeArray());
         } else if (command instanceof CommitGroup group) {
             out.octet(COMMIT_GROUP);
             CommitGroupCodec.write(out, group);
@@ -156,7 +157,7 @@ public final class CommandCodec {
     private static void writeCaller(ByteWriter out, Caller caller) {
         if (caller instanceof Caller.User user) {
             out.octet(USER);
-            out.bytes(Bytes.utf8(user.name()));
+            out.text(user.name());
             out.number(user.since());
         } else {
             out.octet(HOST);
@@ -201,7 +202,7 @@ public final class CommandCodec {
         int kind = in.octet();
         Caller caller = switch (kind) {
             case HOST -> Caller.HOST;
-            case USER -> new Caller.User(text(in), in.number());
+            case USER -> new Caller.User(in.text(), in.number());
             default -> throw in.malformed("unknown kind of caller " + kind);
         };
         Command command = readPlain(in, in.octet());
@@ -209,10 +210,6 @@ public final class CommandCodec {
             throw in.malformed("a command with a caller is not a client command");
         }
         return new Command.Authenticated(caller, command);
-    }
-
-    private static String text(ByteReader in) {
-        return new String(in.bytes().unsafeArray(), StandardCharsets.UTF_8);
     }
 
     private static Command readPlain(ByteReader in, int kind) {
@@ -226,7 +223,7 @@ public final class CommandCodec {
             case RAISE_REVISION -> new Command.RaiseRevision(in.number());
             case SYSTEM_WRITE -> new Command.SystemWrite(SystemTxnCodec.read(in));
             case RESTORE_STEP -> RestoreStepCodec.read(in);
-            case LOGIN -> new Command.Login(text(in), in.number(), in.bytes());
+            case LOGIN -> new Command.Login(in.text(), in.number(), Bytes.wrap(in.blob()));
             case COMMIT_GROUP -> CommitGroupCodec.read(in);
             case PAGE_CHUNK -> PageChunkCodec.read(in);
             default -> throw in.malformed("unknown kind of command " + kind);

@@ -1,8 +1,9 @@
 package io.quorlite.internal.command;
 
 import io.quorlite.internal.command.SqlStatement.SessionState;
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.mvcc.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,7 @@ final class CommitGroupCodec {
         List<String> inOrder = new ArrayList<>();
         Map<String, Integer> texts = texts(group, inOrder);
         out.number(inOrder.size());
-        inOrder.forEach(text -> out.bytes(Bytes.utf8(text)));
+        inOrder.forEach(out::text);
         out.number(group.transactions().size());
         for (SqlTransaction transaction : group.transactions()) {
             out.fixedLong(transaction.seed());
@@ -109,10 +110,10 @@ final class CommitGroupCodec {
             out.fixedLong(Double.doubleToRawLongBits(number.value()));
         } else if (value instanceof SqlValue.Text text) {
             out.octet(TEXT);
-            out.bytes(Bytes.utf8(text.value()));
+            out.text(text.value());
         } else if (value instanceof SqlValue.Blob blob) {
             out.octet(BLOB);
-            out.bytes(blob.value());
+            out.blob(blob.value().unsafeArray());
         } else {
             out.octet(NULL);
         }
@@ -130,7 +131,7 @@ final class CommitGroupCodec {
         long resultHash = in.fixedLong();
         int flags = in.octet();
         long timeMillis = in.fixedLong();
-        List<String> texts = readList(in, CommitGroupCodec::readText);
+        List<String> texts = readList(in, ByteReader::text);
         List<SqlTransaction> transactions = readList(
                 in, from -> new SqlTransaction(from.fixedLong(), readList(from, each -> readStatement(each, texts))));
         return new CommitGroup(
@@ -195,13 +196,9 @@ final class CommitGroupCodec {
             case NULL -> SqlValue.NULL;
             case INTEGER -> new SqlValue.Int(in.signedNumber());
             case REAL -> new SqlValue.Real(Double.longBitsToDouble(in.fixedLong()));
-            case TEXT -> new SqlValue.Text(readText(in));
-            case BLOB -> new SqlValue.Blob(in.bytes());
+            case TEXT -> new SqlValue.Text(in.text());
+            case BLOB -> new SqlValue.Blob(Bytes.wrap(in.blob()));
             default -> throw in.malformed("unknown kind of value " + tag);
         };
-    }
-
-    private static String readText(ByteReader in) {
-        return new String(in.bytes().unsafeArray(), StandardCharsets.UTF_8);
     }
 }

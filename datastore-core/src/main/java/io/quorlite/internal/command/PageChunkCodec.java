@@ -1,5 +1,8 @@
 package io.quorlite.internal.command;
 
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
+import io.quorlite.mvcc.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,7 @@ final class PageChunkCodec {
         out.number(chunk.sequence());
         out.fixedLong(chunk.group());
         out.fixedInt(chunk.number());
-        out.bytes(chunk.pages());
+        out.blob(chunk.pages().unsafeArray());
         PageChunk.Commit commit = chunk.commit();
         if (commit == null) {
             out.octet(0);
@@ -38,7 +41,7 @@ final class PageChunkCodec {
     }
 
     static PageChunk read(ByteReader in) {
-        return new PageChunk(in.number(), in.number(), in.fixedLong(), in.fixedInt(), in.bytes(), readCommit(in));
+        return new PageChunk(in.number(), in.number(), in.fixedLong(), in.fixedInt(), Bytes.wrap(in.blob()), readCommit(in));
     }
 
     private static PageChunk.@Nullable Commit readCommit(ByteReader in) {

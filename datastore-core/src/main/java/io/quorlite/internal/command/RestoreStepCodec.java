@@ -1,5 +1,9 @@
 package io.quorlite.internal.command;
 
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
+import io.quorlite.mvcc.Bytes;
+
 /**
  * Encodes and decodes a {@link RestoreStep}.
  *
@@ -30,7 +34,7 @@ final class RestoreStepCodec {
         } else if (step instanceof RestoreStep.Chunk chunk) {
             writeHead(out, CHUNK, step);
             out.number(chunk.offset());
-            out.bytes(chunk.data());
+            out.blob(chunk.data().unsafeArray());
         } else if (step instanceof RestoreStep.Load load) {
             writeHead(out, LOAD, step);
             out.fixedLong(load.hash());
@@ -54,7 +58,7 @@ final class RestoreStepCodec {
         long id = in.fixedLong();
         return switch (kind) {
             case BEGIN -> new RestoreStep.Begin(id, in.number());
-            case CHUNK -> new RestoreStep.Chunk(id, in.number(), in.bytes());
+            case CHUNK -> new RestoreStep.Chunk(id, in.number(), Bytes.wrap(in.blob()));
             case LOAD -> new RestoreStep.Load(id, in.fixedLong(), in.number());
             case DROP -> new RestoreStep.Drop(id);
             default -> throw in.malformed("unknown kind of restore step " + kind);

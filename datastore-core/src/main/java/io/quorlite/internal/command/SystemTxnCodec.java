@@ -1,5 +1,7 @@
 package io.quorlite.internal.command;
 
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemTxn;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +40,7 @@ final class SystemTxnCodec {
             Bytes value = change.value();
             out.octet(value == null ? DELETED : WRITTEN);
             if (value != null) {
-                out.bytes(value);
+                out.blob(value.unsafeArray());
             }
         }
     }
@@ -69,7 +71,7 @@ final class SystemTxnCodec {
         int kind = in.octet();
         return switch (kind) {
             case DELETED -> new SystemTxn.Change(name, null);
-            case WRITTEN -> new SystemTxn.Change(name, in.bytes());
+            case WRITTEN -> new SystemTxn.Change(name, Bytes.wrap(in.blob()));
             default -> throw in.malformed("unknown kind of change " + kind);
         };
     }
@@ -83,7 +85,7 @@ final class SystemTxnCodec {
     }
 
     private static void writeName(ByteWriter out, String name) {
-        out.bytes(Bytes.wrap(name.getBytes(StandardCharsets.US_ASCII)));
+        out.blob(name.getBytes(StandardCharsets.US_ASCII));
     }
 
     /**
@@ -91,6 +93,6 @@ final class SystemTxnCodec {
      * {@link SystemTxn} later rejects the name as invalid.
      */
     private static String readName(ByteReader in) {
-        return new String(in.bytes().unsafeArray(), StandardCharsets.US_ASCII);
+        return new String(in.blob(), StandardCharsets.US_ASCII);
     }
 }

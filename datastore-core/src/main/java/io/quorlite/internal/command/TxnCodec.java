@@ -1,5 +1,7 @@
 package io.quorlite.internal.command;
 
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;
@@ -99,8 +101,8 @@ final class TxnCodec {
                 | (put.ignoreValue() ? IGNORE_VALUE : 0)
                 | (put.ignoreLease() ? IGNORE_LEASE : 0)
                 | (put.lease() != 0 ? HAS_LEASE : 0));
-        out.bytes(put.key());
-        out.bytes(put.value());
+        out.blob(put.key().unsafeArray());
+        out.blob(put.value().unsafeArray());
         if (put.lease() != 0) {
             out.fixedLong(put.lease());
         }
@@ -133,7 +135,7 @@ final class TxnCodec {
                 | EnumCodes.RELATIONS.codeOf(compare.relation()) << RELATION_SHIFT);
         writeKeyRange(out, compare.range());
         if (compare.target() == Compare.Target.VALUE) {
-            out.bytes(compare.value());
+            out.blob(compare.value().unsafeArray());
         } else {
             out.signedNumber(compare.number());
         }
@@ -143,14 +145,14 @@ final class TxnCodec {
         Bytes to = range.to();
         if (range.single()) {
             out.octet(ONE_KEY);
-            out.bytes(range.from());
+            out.blob(range.from().unsafeArray());
         } else if (to == null) {
             out.octet(NO_END);
-            out.bytes(range.from());
+            out.blob(range.from().unsafeArray());
         } else {
             out.octet(UP_TO);
-            out.bytes(range.from());
-            out.bytes(to);
+            out.blob(range.from().unsafeArray());
+            out.blob(to.unsafeArray());
         }
     }
 
@@ -189,8 +191,8 @@ final class TxnCodec {
 
     private static Op readPut(ByteReader in) {
         int flags = flags(in, PREV_KV | IGNORE_VALUE | IGNORE_LEASE | HAS_LEASE);
-        Bytes key = in.bytes();
-        Bytes value = in.bytes();
+        Bytes key = Bytes.wrap(in.blob());
+        Bytes value = Bytes.wrap(in.blob());
         long lease = (flags & HAS_LEASE) != 0 ? in.fixedLong() : 0;
         return new Op.Put(
                 key, value, lease, (flags & PREV_KV) != 0, (flags & IGNORE_VALUE) != 0, (flags & IGNORE_LEASE) != 0);
@@ -229,16 +231,16 @@ final class TxnCodec {
         Compare.Relation relation = EnumCodes.RELATIONS.constantOf(code >> RELATION_SHIFT, in);
         KeyRange range = readKeyRange(in);
         return target == Compare.Target.VALUE
-                ? new Compare(range, target, relation, 0, in.bytes())
+                ? new Compare(range, target, relation, 0, Bytes.wrap(in.blob()))
                 : new Compare(range, target, relation, in.signedNumber(), Bytes.EMPTY);
     }
 
     private static KeyRange readKeyRange(ByteReader in) {
         int kind = in.octet();
         return switch (kind) {
-            case ONE_KEY -> KeyRange.single(in.bytes());
-            case UP_TO -> KeyRange.between(in.bytes(), in.bytes());
-            case NO_END -> KeyRange.fromKey(in.bytes());
+            case ONE_KEY -> KeyRange.single(Bytes.wrap(in.blob()));
+            case UP_TO -> KeyRange.between(Bytes.wrap(in.blob()), Bytes.wrap(in.blob()));
+            case NO_END -> KeyRange.fromKey(Bytes.wrap(in.blob()));
             default -> throw in.malformed("unknown kind of range " + kind);
         };
     }

@@ -3,7 +3,10 @@ package io.quorlite.jdbc.session.internal.remote;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.jdbc.session.internal.RequestEffects;
+import io.quorlite.jdbc.session.internal.TooLongException;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Commit;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Describe;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Execute;
@@ -160,7 +163,7 @@ final class HostedSession {
         return reply;
     }
 
-    private void run(MessageReader call, CompletableFuture<byte[]> done) {
+    private void run(ByteReader call, CompletableFuture<byte[]> done) {
         byte[] told;
         synchronized (sessionLock) {
             told = responseTo(call);
@@ -179,9 +182,9 @@ final class HostedSession {
         done.complete(told);
     }
 
-    private byte[] responseTo(MessageReader message) {
+    private byte[] responseTo(ByteReader message) {
         try {
-            MessageWriter out = new MessageWriter(RESPONSE_BYTES_MAX).octet(0);
+            ByteWriter out = new ByteWriter(RESPONSE_BYTES_MAX).octet(0);
             execute(SessionCall.decode(message), out);
             return finished(out, 0);
         } catch (SessionException e) {
@@ -196,12 +199,12 @@ final class HostedSession {
     }
 
     private byte[] failed(SessionException failure) {
-        MessageWriter out = new MessageWriter(Integer.MAX_VALUE - Long.BYTES).octet(0);
+        ByteWriter out = new ByteWriter(Integer.MAX_VALUE - Long.BYTES).octet(0);
         SessionResponse.write(out, failure);
         return finished(out, SessionResponse.FAILED);
     }
 
-    private byte[] finished(MessageWriter out, int flags) {
+    private byte[] finished(ByteWriter out, int flags) {
         Session open = session;
         int state = open == null ? 0 : SessionResponse.flags(open);
         if ((flags & SessionResponse.FAILED) != 0 && isClosed()) {
@@ -211,7 +214,7 @@ final class HostedSession {
         return out.toBytes();
     }
 
-    private void execute(SessionCall call, MessageWriter out) throws SessionException {
+    private void execute(SessionCall call, ByteWriter out) throws SessionException {
         Session known = session;
         Session open = known == null ? open() : known;
         session = open;
@@ -257,7 +260,7 @@ final class HostedSession {
         }
     }
 
-    private static void execute(Session open, Step step, MessageWriter out) throws SessionException {
+    private static void execute(Session open, Step step, ByteWriter out) throws SessionException {
         if (step instanceof Execute execute) {
             SessionResponse.write(out, open.execute(execute.request()));
         } else if (step instanceof Describe describe) {

@@ -1,5 +1,8 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
+
 /**
  * A message from a remote SQL client to the server ({@link SessionHost}), and its wire format. It starts a call, polls
  * for or cancels a call, or closes a cursor or the session.
@@ -20,7 +23,7 @@ record RemoteRequest(
         boolean create,
         String database,
         int receivedBytes,
-        MessageReader call) {
+        ByteReader call) {
     private static final int FORMAT = 1;
     private static final int CREATE = 1;
 
@@ -39,16 +42,16 @@ record RemoteRequest(
         DISCARD
     }
 
-    private static MessageWriter head(Kind kind, long session, long number) {
-        return new MessageWriter(Integer.MAX_VALUE - Long.BYTES)
+    private static ByteWriter head(Kind kind, long session, long number) {
+        return new ByteWriter(Integer.MAX_VALUE - Long.BYTES)
                 .octet(FORMAT)
                 .octet(kind.ordinal())
-                .fixed(session)
+                .fixedLong(session)
                 .number(number);
     }
 
     static byte[] call(long session, long number, int waitMillis, boolean create, String database, byte[] call) {
-        MessageWriter out = head(Kind.CALL, session, number).number(waitMillis);
+        ByteWriter out = head(Kind.CALL, session, number).number(waitMillis);
         if (number == 1) {
             out.number(create ? CREATE : 0).text(database);
         }
@@ -80,7 +83,7 @@ record RemoteRequest(
      * @throws MalformedMessageException if it is malformed, or has a format or kind from a newer version
      */
     static RemoteRequest decode(byte[] message) {
-        MessageReader in = new MessageReader(message);
+        ByteReader in = new ByteReader(message, MalformedMessageException::undecodable);
         int format = in.octet();
         int kind = in.octet();
         if (format != FORMAT || kind >= Kind.values().length) {
@@ -88,7 +91,7 @@ record RemoteRequest(
                     + kind + "): it runs an older version than the client");
         }
         Kind known = Kind.values()[kind];
-        long session = in.fixed();
+        long session = in.fixedLong();
         long number = in.number();
         int waitMillis = known == Kind.CALL || known == Kind.MORE ? in.integer() : 0;
         boolean first = known == Kind.CALL && number == 1;

@@ -10,7 +10,9 @@ import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.ByteReader;
 import io.quorlite.jdbc.session.internal.RequestEffects;
+import io.quorlite.jdbc.session.internal.TooLongException;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Commit;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Describe;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Execute;
@@ -103,7 +105,7 @@ public final class RemoteSession implements Session {
      * @param timeoutMillis how long to wait for the response; 0 for no limit
      * @param decoder decodes the result from a successful response
      */
-    private <T> T call(Step step, int timeoutMillis, Function<MessageReader, T> decoder) throws SessionException {
+    private <T> T call(Step step, int timeoutMillis, Function<ByteReader, T> decoder) throws SessionException {
         if (closed) {
             throw new SessionException(Condition.CLOSED, "the session is closed");
         }
@@ -112,7 +114,7 @@ public final class RemoteSession implements Session {
                 networkLimitMillis != 0 && (timeoutMillis == 0 || networkLimitMillis < timeoutMillis);
         long sinceNanos = System.nanoTime();
         try {
-            MessageReader response = exchange(step, networkTimeoutApplies ? networkLimitMillis : timeoutMillis);
+            ByteReader response = exchange(step, networkTimeoutApplies ? networkLimitMillis : timeoutMillis);
             remember(step);
             pendingBegin = null;
             discarded.clear();
@@ -171,7 +173,7 @@ public final class RemoteSession implements Session {
         return new SessionCall(discarded, pendingBegin == null ? null : pendingBegin.elsewhere(), adjustedStep);
     }
 
-    private MessageReader exchange(Step step, int timeoutMillis) throws SqlTransportException, SessionException {
+    private ByteReader exchange(Step step, int timeoutMillis) throws SqlTransportException, SessionException {
         while (true) {
             byte[] call = encoded(step);
             if (step instanceof Execute execute) {
@@ -187,7 +189,7 @@ public final class RemoteSession implements Session {
                 running = null;
             }
             if (response != null) {
-                return new MessageReader(response);
+                return new ByteReader(response, MalformedMessageException::undecodable);
             }
             // The server does not know the session: it has dropped the session, or is a different member. The call had
             // no effect.

@@ -1,6 +1,8 @@
 package io.quorlite.jdbc.session.internal.remote;
 
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +47,7 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException reje
     }
 
     static byte[] refused(SessionException reason) {
-        MessageWriter out = new MessageWriter(Integer.MAX_VALUE - Long.BYTES).octet(Kind.REFUSED.ordinal());
+        ByteWriter out = new ByteWriter(Integer.MAX_VALUE - Long.BYTES).octet(Kind.REFUSED.ordinal());
         SessionResponse.write(out, reason);
         return out.toBytes();
     }
@@ -53,7 +55,7 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException reje
     /** Encodes a reply with the chunk of {@code response} that starts at byte {@code offset}. */
     static byte[] answer(byte[] response, int offset) {
         int from = Math.min(offset, response.length);
-        return new MessageWriter(PART_BYTES + RemoteRequest.HEADER_BYTES)
+        return new ByteWriter(PART_BYTES + RemoteRequest.HEADER_BYTES)
                 .octet(Kind.ANSWER.ordinal())
                 .number(response.length)
                 .raw(response, from, Math.min(PART_BYTES, response.length - from))
@@ -66,7 +68,7 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException reje
      * @throws MalformedMessageException if it is malformed
      */
     static Reply decode(byte[] reply) {
-        MessageReader in = new MessageReader(reply);
+        ByteReader in = new ByteReader(reply, MalformedMessageException::undecodable);
         int kind = in.octet();
         if (kind >= Kind.values().length) {
             throw new MalformedMessageException("unknown reply type " + kind);

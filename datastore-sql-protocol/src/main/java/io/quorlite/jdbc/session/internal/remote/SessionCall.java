@@ -3,6 +3,8 @@ package io.quorlite.jdbc.session.internal.remote;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
      * @throws TooLongException if it exceeds {@code bytesMax}
      */
     byte[] encode(int bytesMax) {
-        MessageWriter out = new MessageWriter(bytesMax);
+        ByteWriter out = new ByteWriter(bytesMax);
         out.octet(kind()).number(discarded.size());
         discarded.forEach(out::number);
         out.octet(begin == null ? 0 : 1);
@@ -93,7 +95,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         return step instanceof Commit ? COMMIT : ROLLBACK;
     }
 
-    private static void write(MessageWriter out, Transaction transaction) {
+    private static void write(ByteWriter out, Transaction transaction) {
         out.number((transaction.immediate() ? IMMEDIATE : 0)
                         | (transaction.readOnly() ? READ_ONLY : 0)
                         | (transaction.foreignKeys() ? 0 : WITHOUT_KEYS)
@@ -101,7 +103,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
                 .number(transaction.reads().ordinal());
     }
 
-    private static void write(MessageWriter out, Request request) {
+    private static void write(ByteWriter out, Request request) {
         out.text(request.sql()).number(request.parameters().size());
         for (@Nullable Object[] values : request.parameters()) {
             out.number(values.length);
@@ -118,7 +120,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
      * Returns whether the encoded call in the reader executes SQL, and so may need much memory. Does not consume any
      * input.
      */
-    static boolean isExecute(MessageReader in) {
+    static boolean isExecute(ByteReader in) {
         return in.peek() == EXECUTE;
     }
 
@@ -127,7 +129,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
      *
      * @throws MalformedMessageException if it is malformed, or has a kind from a newer version
      */
-    static SessionCall decode(MessageReader in) {
+    static SessionCall decode(ByteReader in) {
         int kind = in.octet();
         List<Long> discarded = new ArrayList<>();
         for (int count = in.count(); count > 0; count--) {
@@ -137,7 +139,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         return new SessionCall(discarded, begin, step(kind, in));
     }
 
-    private static Step step(int kind, MessageReader in) {
+    private static Step step(int kind, ByteReader in) {
         return switch (kind) {
             case EXECUTE -> new Execute(request(in));
             case DESCRIBE -> new Describe(in.text());
@@ -151,7 +153,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         };
     }
 
-    private static Transaction transaction(MessageReader in) {
+    private static Transaction transaction(ByteReader in) {
         long flags = in.number();
         int level = in.integer();
         ReadLevel[] levels = ReadLevel.values();
@@ -165,7 +167,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
                 (flags & GUARD_DROPS) != 0);
     }
 
-    private static Request request(MessageReader in) {
+    private static Request request(ByteReader in) {
         String sql = in.text();
         List<@Nullable Object[]> sets = new ArrayList<>();
         int count = in.count();

@@ -8,6 +8,8 @@ import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +36,15 @@ final class SessionResponse {
 
     private SessionResponse() {}
 
-    static void write(MessageWriter out, SessionException failure) {
+    static void write(ByteWriter out, SessionException failure) {
         out.text(failure.sqlState()).number(failure.code()).text(failure.getMessage());
     }
 
-    static SessionException failure(MessageReader in) {
+    static SessionException failure(ByteReader in) {
         return new SessionException(in.text(), in.integer(), in.text());
     }
 
-    static void write(MessageWriter out, Results results) {
+    static void write(ByteWriter out, Results results) {
         out.number(results.all().size());
         for (Result result : results.all()) {
             out.number(result.changes()).value(result.insertedRowid());
@@ -55,7 +57,7 @@ final class SessionResponse {
         }
     }
 
-    static Results results(MessageReader in) {
+    static Results results(ByteReader in) {
         List<Result> results = new ArrayList<>();
         for (int count = in.count(); count > 0; count--) {
             long changes = in.number();
@@ -66,16 +68,16 @@ final class SessionResponse {
         return new Results(results);
     }
 
-    static void write(MessageWriter out, Description description) {
+    static void write(ByteWriter out, Description description) {
         out.number(description.parameters());
         write(out, description.columns());
     }
 
-    static Description description(MessageReader in) {
+    static Description description(ByteReader in) {
         return new Description(in.integer(), columns(in));
     }
 
-    private static void write(MessageWriter out, List<Column> columns) {
+    private static void write(ByteWriter out, List<Column> columns) {
         out.number(columns.size());
         for (Column column : columns) {
             out.text(column.label()).optional(column.declaredType()).optional(column.table());
@@ -83,7 +85,7 @@ final class SessionResponse {
         }
     }
 
-    private static List<Column> columns(MessageReader in) {
+    private static List<Column> columns(ByteReader in) {
         List<Column> columns = new ArrayList<>();
         for (int count = in.count(); count > 0; count--) {
             String label = in.text();
@@ -95,7 +97,7 @@ final class SessionResponse {
         return columns;
     }
 
-    static void write(MessageWriter out, Page page) {
+    static void write(ByteWriter out, Page page) {
         List<@Nullable Object[]> rows = page.rows();
         out.number(page.cursor())
                 .number(rows.isEmpty() ? 0 : rows.get(0).length)
@@ -107,7 +109,7 @@ final class SessionResponse {
         }
     }
 
-    static Page page(MessageReader in) {
+    static Page page(ByteReader in) {
         long cursor = in.number();
         int width = in.count();
         int count = in.count();

@@ -12,6 +12,7 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import io.quorlite.jdbc.session.internal.ByteReader;
 import io.quorlite.jdbc.session.internal.remote.DirectTransport.Fate;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -257,7 +258,7 @@ class LostMessagesTest {
         };
         try (SessionHost poor = new SessionHost((name, create) -> exhausted, new HostLimits(1, 8 << 20, IDLE))) {
             byte[] reply = poor.connect().handle(call(7, 1, "SELECT 1")).get(30, TimeUnit.SECONDS);
-            MessageReader answer = new MessageReader(Reply.decode(reply).part());
+            ByteReader answer = new ByteReader(Reply.decode(reply).part(), MalformedMessageException::undecodable);
             assertThat(answer.octet()).isEqualTo(SessionResponse.FAILED);
             assertThat(SessionResponse.failure(answer).is(Condition.OUTCOME_UNKNOWN))
                     .isTrue();
@@ -402,7 +403,7 @@ class LostMessagesTest {
             client.handle(RemoteRequest.cancel(id, 2)).join();
             Reply reply = Reply.decode(client.handle(call(id, 2, ENDLESS)).join());
             assertThat(reply.kind()).isEqualTo(Reply.Kind.ANSWER);
-            MessageReader answer = new MessageReader(reply.part());
+            ByteReader answer = new ByteReader(reply.part(), MalformedMessageException::undecodable);
             assertThat(answer.octet()).isEqualTo(SessionResponse.FAILED);
             assertThat(SessionResponse.failure(answer).is(Condition.CANCELLED)).isTrue();
             assertThat(value(session, "SELECT 1")).isEqualTo(1L);
@@ -421,7 +422,7 @@ class LostMessagesTest {
 
         client.close();
 
-        MessageReader answer = new MessageReader(Reply.decode(running.join()).part());
+        ByteReader answer = new ByteReader(Reply.decode(running.join()).part(), MalformedMessageException::undecodable);
         int flags = answer.octet();
         assertThat(SessionResponse.failure(answer).sqlState()).isEqualTo(reported.sqlState());
         assertThat(flags).as("the transaction is no longer open").isEqualTo(SessionResponse.FAILED);

@@ -14,6 +14,8 @@ import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.testing.Seeds;
 import java.time.Duration;
 import java.util.Arrays;
@@ -46,15 +48,15 @@ class MessagesTest {
             List.of(new Column("a", "VARCHAR(20)", "t", true, false), new Column("", null, null, false, true));
 
     private static SessionCall sent(SessionCall call) {
-        return SessionCall.decode(new MessageReader(call.encode(1 << 20)));
+        return SessionCall.decode(new ByteReader(call.encode(1 << 20), MalformedMessageException::undecodable));
     }
 
-    private static MessageWriter out() {
-        return new MessageWriter(1 << 20);
+    private static ByteWriter out() {
+        return new ByteWriter(1 << 20);
     }
 
-    private static <T> T read(MessageWriter written, Function<MessageReader, T> reading) {
-        MessageReader in = new MessageReader(written.toBytes());
+    private static <T> T read(ByteWriter written, Function<ByteReader, T> reading) {
+        ByteReader in = new ByteReader(written.toBytes(), MalformedMessageException::undecodable);
         T read = reading.apply(in);
         assertThat(in.remaining()).isZero();
         return read;
@@ -91,7 +93,7 @@ class MessagesTest {
         Page page = new Page(List.of(VALUES, VALUES), 5);
         Results results = new Results(
                 List.of(new Result(new Rows(COLUMNS, page), 3, -7L), new Result(null, Long.MAX_VALUE, null)));
-        MessageWriter written = out();
+        ByteWriter written = out();
         SessionResponse.write(written, results);
         Results arrived = read(written, SessionResponse::results);
         Rows rows = Objects.requireNonNull(arrived.all().get(0).rows());
@@ -103,11 +105,11 @@ class MessagesTest {
         assertThat(arrived.all().get(1)).isEqualTo(results.all().get(1));
 
         Description description = new Description(2, COLUMNS);
-        MessageWriter described = out();
+        ByteWriter described = out();
         SessionResponse.write(described, description);
         assertThat(read(described, SessionResponse::description)).isEqualTo(description);
 
-        MessageWriter failed = out();
+        ByteWriter failed = out();
         SessionResponse.write(failed, new SessionException("99XYZ", 77, "of a later version"));
         SessionException failure = read(failed, SessionResponse::failure);
         assertThat(failure.sqlState()).isEqualTo("99XYZ");
@@ -119,7 +121,7 @@ class MessagesTest {
     void ignoresTrailingFieldsFromNewerVersions() {
         byte[] call = new SessionCall(List.of(), null, new SessionCall.Describe("x")).encode(1 << 10);
         byte[] longer = Arrays.copyOf(call, call.length + 5);
-        assertThat(SessionCall.decode(new MessageReader(longer)).step()).isEqualTo(new SessionCall.Describe("x"));
+        assertThat(SessionCall.decode(new ByteReader(longer, MalformedMessageException::undecodable)).step()).isEqualTo(new SessionCall.Describe("x"));
     }
 
     @Test
