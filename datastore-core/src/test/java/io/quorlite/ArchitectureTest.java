@@ -185,12 +185,20 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheRaftPackagesUseTheRaftLibrary = noClasses()
             .that()
-            .resideOutsideOfPackage("io.quorlite.internal.raft..")
+            .resideOutsideOfPackages(packages("internal.raft.. internal.etcdformat"))
             .or()
             .resideInAPackage("io.quorlite.internal.raft.transport")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.quorlite.sofajraft..");
+
+    @ArchTest
+    static final ArchRule etcdFormatUsesOnlyTheRaftLibrarysProtobuf = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.internal.etcdformat")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("io\\.quorlite\\.sofajraft\\.(?!protobuf\\.).*");
 
     /** Each assumption about SOFAJRaft's internals has its own test; see the package description of {@code raft.jraft}. */
     @ArchTest

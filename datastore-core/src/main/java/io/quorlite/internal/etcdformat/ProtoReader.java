@@ -1,25 +1,22 @@
 package io.quorlite.internal.etcdformat;
 
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.sofajraft.protobuf.CodedInputStream;
+import io.quorlite.sofajraft.protobuf.WireFormat;
+import java.io.IOException;
 
 /**
  * Reads the fields of one protobuf message in order. The input is untrusted: a field that extends past the end of the
- * message is reported as corruption.
+ * message is reported as corruption. Uses the protobuf runtime that is relocated with SOFAJRaft, so that the library
+ * brings no protobuf version into an application.
  */
 public final class ProtoReader {
-    private static final int VARINT = 0;
-    private static final int FIXED_64 = 1;
-    private static final int BYTES = 2;
-    private static final int FIXED_32 = 5;
-
-    private final byte[] message;
-    private int position;
-    private int kind;
-    private long number;
-    private int length;
+    private final CodedInputStream in;
+    /** Whether the value of the current field has yet to be read or skipped. */
+    private boolean unread;
 
     ProtoReader(byte[] message) {
-        this.message = message;
+        this.in = CodedInputStream.newInstance(message);
     }
 
     /** Returns the value of a varint field of {@code message}, or 0 if the field is absent. */
@@ -44,65 +41,50 @@ public final class ProtoReader {
 
     /** Advances to the next field and returns its number, or 0 at the end of the message. */
     int next() throws DamagedBackupException {
-        position += length;
-        length = 0;
-        if (position == message.length) {
-            return 0;
-        }
-        long tag = varint();
-        kind = (int) tag & 7;
-        number = 0;
-        switch (kind) {
-            case VARINT -> number = varint();
-            case BYTES -> length = lengthOf(varint());
-            case FIXED_64 -> length = lengthOf(Long.BYTES);
-            case FIXED_32 -> length = lengthOf(Integer.BYTES);
-            default -> throw corrupt();
-        }
-        int field = (int) (tag >>> 3);
-        if (field <= 0) {
-            throw corrupt();
-        }
-        return field;
-    }
-
-    /** Returns the value of the current field, which must be a varint. */
-    long number() throws DamagedBackupException {
-        require(VARINT);
-        return number;
-    }
-
-    /** Returns the value of the current field, which must be length-delimited. */
-    byte[] bytes() throws DamagedBackupException {
-        require(BYTES);
-        byte[] bytes = new byte[length];
-        System.arraycopy(message, position, bytes, 0, length);
-        return bytes;
-    }
-
-    private void require(int expected) throws DamagedBackupException {
-        if (kind != expected) {
-            throw corrupt();
-        }
-    }
-
-    private int lengthOf(long claimed) throws DamagedBackupException {
-        if (claimed < 0 || claimed > message.length - position) {
-            throw corrupt();
-        }
-        return (int) claimed;
-    }
-
-    private long varint() throws DamagedBackupException {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE && position < message.length; shift += 7) {
-            byte next = message[position++];
-            value |= (long) (next & 0x7f) << shift;
-            if (next >= 0) {
-                return value;
+        int tag;
+        try {
+            if (unread) {
+                var unused = in.skipField(in.getLastTag());
             }
+            tag = in.readTag();
+        } catch (IOException e) {
+            throw corrupt();
         }
-        throw corrupt();
+        if (hasType(WireFormat.WIRETYPE_START_GROUP) || hasType(WireFormat.WIRETYPE_END_GROUP)) {
+            throw corrupt(); // etcd and Kubernetes use no groups, and skipping a group is recursive
+        }
+        unread = tag != 0;
+        return WireFormat.getTagFieldNumber(tag);
+    }
+
+    /** Reads the value of the current field, which must be a varint. */
+    long number() throws DamagedBackupException {
+        try {
+            return value(WireFormat.WIRETYPE_VARINT).readInt64();
+        } catch (IOException e) {
+            throw corrupt();
+        }
+    }
+
+    /** Reads the value of the current field, which must be length-delimited. */
+    byte[] bytes() throws DamagedBackupException {
+        try {
+            return value(WireFormat.WIRETYPE_LENGTH_DELIMITED).readByteArray();
+        } catch (IOException e) {
+            throw corrupt();
+        }
+    }
+
+    private CodedInputStream value(int wireType) throws DamagedBackupException {
+        if (!unread || !hasType(wireType)) {
+            throw corrupt();
+        }
+        unread = false;
+        return in;
+    }
+
+    private boolean hasType(int wireType) {
+        return WireFormat.getTagWireType(in.getLastTag()) == wireType;
     }
 
     private static DamagedBackupException corrupt() {
