@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 class ArchitectureTest {
     /** The packages that each package may import, besides {@code support.error} and {@code support.records}. A name includes its subpackages. */
     private static final String IMPORTS = """
-            admin:              cluster.join cluster.pki cluster.token data.backup host.config observe.activity observe.tracing support.http
+            admin:              cluster.join cluster.pki cluster.token data.backup host.config observe.activity observe.tracing support.http support.kubernetes
             cluster.join:       cluster.pki cluster.token host.config support.http
             cluster.pki:
             cluster.recover:

@@ -6,6 +6,7 @@ import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.KeyText;
+import io.quorlite.agent.support.kubernetes.KubernetesObject;
 import io.quorlite.agent.support.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
@@ -146,7 +147,7 @@ public final class KeyRoutes {
             @Override
             public void row(RowView row) {
                 forms.merge(
-                        KubernetesType.of(row.valueArray(), row.valueLength()).text(), 1, Integer::sum);
+                        KubernetesObject.type(row.valueArray(), row.valueLength()), 1, Integer::sum);
                 last = row.key();
             }
 
@@ -168,7 +169,7 @@ public final class KeyRoutes {
         return new Value(
                 result.revision(),
                 Key.of(found),
-                KubernetesType.of(found.valueArray(), found.valueLength()).text(),
+                KubernetesObject.type(found.valueArray(), found.valueLength()),
                 Base64.getEncoder().encodeToString(found.value().unsafeArray()));
     }
 

@@ -4,41 +4,109 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a stored Kubernetes object to JSON. Custom resources are already JSON. For protobuf objects only the type
- * and metadata are decoded, with the API's field names, because the rest would need the schema of every type and
- * version. Does no I/O.
+ * Decodes a stored Kubernetes object, which is JSON (a custom resource), protobuf with the prefix {@code k8s\0}, or
+ * encrypted. Of a protobuf object only the type and metadata are decoded, with the API's field names, because the rest
+ * would need the schema of every type and version. Does no I/O.
  */
 public final class KubernetesObject {
+    private static final byte[] JSON = {'{'};
     private static final byte[] PROTOBUF = {'k', '8', 's', 0};
+    private static final byte[] ENCRYPTED = "k8s:enc:".getBytes(StandardCharsets.US_ASCII);
+    private static final int PROVIDER_MAX = 64;
+    /**
+     * The syntax of a Kubernetes API version or kind. Text that does not match is not displayed, because it is
+     * untrusted client data that may be huge or contain terminal escape sequences.
+     */
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9./_-]{0,400}");
 
     private KubernetesObject() {}
 
     /** Returns the object as JSON, or null if the value is neither JSON nor Kubernetes protobuf. */
     public static @Nullable String json(byte[] value) {
-        if (value.length > 0 && value[0] == '{') {
+        if (startsWith(value, value.length, JSON)) {
             String text = new String(value, StandardCharsets.UTF_8);
             return isJson(text) ? text : null;
         }
-        if (value.length < PROTOBUF.length || !Arrays.equals(value, 0, PROTOBUF.length, PROTOBUF, 0, PROTOBUF.length)) {
-            return null;
-        }
         try {
-            return envelope(CodedInputStream.newInstance(value, PROTOBUF.length, value.length - PROTOBUF.length))
-                    .toString();
+            return startsWith(value, value.length, PROTOBUF) ? envelope(value, value.length, true).toString() : null;
         } catch (IOException e) {
             return null;
         }
+    }
+
+    /**
+     * Returns the API version and kind for display, such as {@code apps/v1 Deployment}, or the provider that encrypted
+     * the object. Returns an empty string for any other value. Reads the value only up to its type.
+     *
+     * @param value an array whose first {@code length} bytes are the value
+     */
+    public static String type(byte[] value, int length) {
+        if (startsWith(value, length, ENCRYPTED)) {
+            return ("encrypted by " + provider(value, length)).strip();
+        }
+        try {
+            if (startsWith(value, length, JSON)) {
+                return typeText(jsonType(value, length));
+            }
+            return startsWith(value, length, PROTOBUF) ? typeText(envelope(value, length, false)) : "";
+        } catch (IOException | IllegalStateException notAnObject) {
+            return "";
+        }
+    }
+
+    private static boolean startsWith(byte[] value, int length, byte[] prefix) {
+        return length >= prefix.length && Arrays.equals(value, 0, prefix.length, prefix, 0, prefix.length);
+    }
+
+    /** Returns the encryption provider, such as {@code aescbc} in {@code k8s:enc:aescbc:v1:key1:…}. */
+    private static String provider(byte[] value, int length) {
+        int end = ENCRYPTED.length;
+        while (end < length && end < ENCRYPTED.length + PROVIDER_MAX && Character.isLetterOrDigit(value[end])) {
+            end++;
+        }
+        return new String(value, ENCRYPTED.length, end - ENCRYPTED.length, StandardCharsets.US_ASCII);
+    }
+
+    private static String typeText(JsonObject type) {
+        List<String> names = Stream.of("apiVersion", "kind")
+                .filter(type::has)
+                .map(name -> type.get(name).getAsString())
+                .toList();
+        return names.stream().allMatch(NAME.asMatchPredicate()) ? String.join(" ", names).strip() : "";
+    }
+
+    private static JsonObject jsonType(byte[] value, int length) throws IOException {
+        JsonObject type = new JsonObject();
+        try (JsonReader json = new JsonReader(
+                new InputStreamReader(new ByteArrayInputStream(value, 0, length), StandardCharsets.UTF_8))) {
+            json.beginObject();
+            while (json.hasNext() && type.size() < 2) {
+                String name = json.nextName();
+                if (json.peek() == JsonToken.STRING && (name.equals("apiVersion") || name.equals("kind"))) {
+                    addText(type, name, json.nextString());
+                } else {
+                    json.skipValue();
+                }
+            }
+        }
+        return type;
     }
 
     /**
@@ -75,12 +143,13 @@ public final class KubernetesObject {
     }
 
     /**
-     * Decodes Kubernetes' protobuf envelope {@code runtime.Unknown}, and returns the {@code apiVersion}, {@code kind}
-     * and {@code metadata} of the object in it.
+     * Decodes Kubernetes' protobuf envelope {@code runtime.Unknown}, and returns the {@code apiVersion} and
+     * {@code kind} of the object in it, and its {@code metadata} if requested.
      */
-    private static JsonObject envelope(CodedInputStream unknown) throws IOException {
+    private static JsonObject envelope(byte[] value, int length, boolean withMetadata) throws IOException {
+        CodedInputStream unknown = CodedInputStream.newInstance(value, PROTOBUF.length, length - PROTOBUF.length);
         JsonObject object = new JsonObject();
-        while (unknown.readTag() != 0) {
+        while ((withMetadata || object.isEmpty()) && unknown.readTag() != 0) {
             if (field(unknown) == 1) {
                 CodedInputStream type = nested(unknown);
                 while (type.readTag() != 0) {
