@@ -1,13 +1,11 @@
 package io.quorlite.tls;
 
 import io.quorlite.jdbc.session.internal.PemFiles;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -27,29 +25,23 @@ public record TlsIdentity(X509ExtendedKeyManager keyManager, X509ExtendedTrustMa
     public static TlsIdentity fromPem(Path ca, Path certificate, Path key) throws IOException {
         String loading = "the CA file " + ca;
         try {
-            X509ExtendedTrustManager trust = (X509ExtendedTrustManager) PemFiles.trust(ca)[0];
+            X509ExtendedTrustManager trust = (X509ExtendedTrustManager) PemFiles.trust(ca);
             loading = "the certificate " + certificate + " with the key " + key;
-            return new TlsIdentity((X509ExtendedKeyManager) PemFiles.identity(certificate, key)[0], trust);
+            return new TlsIdentity((X509ExtendedKeyManager) PemFiles.identity(certificate, key), trust);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException("cannot load " + loading + " (PEM format is required): " + e, e);
         }
     }
 
     /**
-     * Creates a server-side engine for one connection. Each engine has its own {@code SSLContext} to prevent session
+     * Creates a server-side engine for one connection. Each engine has its own TLS context to prevent session
      * resumption: a resumed session would skip certificate verification, even if its CA has been removed since. The
      * JDK's session ticket keys last an hour regardless of the session timeout, but are not shared between contexts.
      * Creating a context takes about 0.1 ms.
      */
     public SSLEngine acceptingEngine() {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {keyManager}, new TrustManager[] {trustManager}, null);
-            SSLEngine engine = context.createSSLEngine();
-            engine.setUseClientMode(false);
-            return engine;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot create a TLS context", e);
-        }
+        SSLEngine engine = TlsContexts.create(keyManager, trustManager).createSSLEngine();
+        engine.setUseClientMode(false);
+        return engine;
     }
 }

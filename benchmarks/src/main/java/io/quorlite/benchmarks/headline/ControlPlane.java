@@ -1,22 +1,19 @@
 package io.quorlite.benchmarks.headline;
 
 import io.quorlite.benchmarks.servers.ServerProcess;
+import io.quorlite.jdbc.session.internal.PemFiles;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /** A kube-apiserver, a controller manager and a scheduler on a store. Each renews its leases. Not thread-safe. */
 final class ControlPlane implements Servers {
@@ -108,16 +105,8 @@ final class ControlPlane implements Servers {
     }
 
     private static SSLSocketFactory trusting(Path ca) throws IOException {
-        try (InputStream certificate = Files.newInputStream(ca)) {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            trusted.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(certificate));
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trusted);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context.getSocketFactory();
+        try {
+            return TlsContexts.create(null, PemFiles.trust(ca)).getSocketFactory();
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot load the CA certificate " + ca, e);
         }

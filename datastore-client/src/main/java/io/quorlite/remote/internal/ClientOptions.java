@@ -3,6 +3,7 @@ package io.quorlite.remote.internal;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.PemFiles;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.File;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -136,14 +137,12 @@ record ClientOptions(
         }
         String reading = "cacert";
         try {
-            TrustManager[] trust = caFile == null ? null : PemFiles.trust(caFile.toPath());
+            TrustManager trust = caFile == null ? null : PemFiles.trust(caFile.toPath());
             reading = "cert and key";
-            KeyManager[] identity =
+            KeyManager identity =
                     certificate == null || key == null ? null : PemFiles.identity(certificate.toPath(), key.toPath());
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(identity, trust, null);
-            return context;
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            return TlsContexts.create(identity, trust);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException | IllegalStateException e) {
             throw invalidOption("cannot load " + reading + " (PEM format is required): " + e.getMessage());
         }
     }

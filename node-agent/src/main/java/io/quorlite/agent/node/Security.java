@@ -2,7 +2,6 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.routes.NodeCleanup;
 import io.quorlite.agent.admin.server.AdminCaller;
-import io.quorlite.agent.admin.server.AdminServer;
 import io.quorlite.agent.cluster.join.Admissions;
 import io.quorlite.agent.cluster.join.ClusterState;
 import io.quorlite.agent.cluster.join.JoinReconciler;
@@ -24,7 +23,9 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.tls.CertificateCheck;
+import io.quorlite.tls.TlsIdentity;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -92,7 +93,11 @@ final class Security implements AutoCloseable {
     }
 
     SSLContext clientContext() {
-        return AdminServer.context(certificates.tls());
+        return context(certificates.tls());
+    }
+
+    private static SSLContext context(TlsIdentity identity) {
+        return TlsContexts.create(identity.keyManager(), identity.trustManager());
     }
 
     RenewalSettings renewal() {
@@ -128,8 +133,7 @@ final class Security implements AutoCloseable {
      * especially needs this check.
      */
     private SplitBrainCheck splitBrainCheck() {
-        return new SplitBrainCheck(
-                AdminServer.context(certificates.peerSecurity().identity()));
+        return new SplitBrainCheck(context(certificates.peerSecurity().identity()));
     }
 
     ReplacedClusterGuard watchOldCluster(Datastore store) throws IOException {

@@ -35,7 +35,7 @@ class SplitBrainCheckTest {
 
     private final TestPki pki = new TestPki();
     private final SplitBrainCheck succession =
-            new SplitBrainCheck(AdminServer.context(pki.identity(pki.node(2)).tls()));
+            new SplitBrainCheck(pki.context(pki.node(2)));
     private final List<AutoCloseable> servers = new ArrayList<>();
 
     @AfterEach
@@ -48,7 +48,7 @@ class SplitBrainCheckTest {
     /** Returns the old cluster's peers as n2 knows them, with a server at n1's address that presents {@code shown}. */
     private Peers peers(TestPki of, Credentials shown, @Nullable String adminOfN3) throws IOException {
         SSLServerSocket server =
-                (SSLServerSocket) AdminServer.context(of.identity(shown).tls())
+                (SSLServerSocket) of.context(shown)
                         .getServerSocketFactory()
                         .createServerSocket(0, 5, InetAddress.getLoopbackAddress());
         servers.add(server);

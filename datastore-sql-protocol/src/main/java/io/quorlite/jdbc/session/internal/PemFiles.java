@@ -8,23 +8,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 
-/** Loads certificates and private keys from PEM files, for the driver and for an embedded member. Stateless. */
+/** A reader of PEM certificates and private keys that needs only the JDK, so that the driver can use it. Stateless. */
 public final class PemFiles {
     private static final Pattern BLOCK = Pattern.compile("-+BEGIN ([A-Z0-9 ]+)-+([A-Za-z0-9+/=\\s]+)-+END ");
 
@@ -36,48 +33,57 @@ public final class PemFiles {
 
     private PemFiles() {}
 
-    /** Returns trust managers that trust only the file's certificates. */
-    public static TrustManager[] trust(Path file) throws IOException, GeneralSecurityException {
-        KeyStore store = emptyStore();
-        for (Certificate ca : certificates(file)) {
-            store.setCertificateEntry("ca" + store.size(), ca);
+    /** A PEM block, with a label such as {@code CERTIFICATE}. */
+    public record Block(String label, String base64) {
+        public X509Certificate certificate() throws CertificateException {
+            try {
+                return (X509Certificate)
+                        CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der()));
+            } catch (IllegalArgumentException e) {
+                throw new CertificateException("the certificate is not valid Base64", e);
+            }
         }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
+
+        private byte[] der() {
+            return Base64.getMimeDecoder().decode(base64);
+        }
     }
 
-    /** Returns key managers for a certificate chain and its unencrypted key, in PKCS#8 or OpenSSL's RSA or EC format. */
-    public static KeyManager[] identity(Path chainFile, Path keyFile) throws IOException, GeneralSecurityException {
-        List<Certificate> chain = certificates(chainFile);
-        char[] noPassword = {};
-        KeyStore store = emptyStore();
-        store.setKeyEntry(
-                "key", key(keyFile, chain.get(0).getPublicKey()), noPassword, chain.toArray(Certificate[]::new));
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, noPassword);
-        return factory.getKeyManagers();
+    /**
+     * Returns the blocks whose label matches the regular expression {@code labels}. Skips all other text, including a
+     * block that is commented out or has headers, as an encrypted key does.
+     */
+    public static List<Block> blocks(String text, String labels) {
+        return BLOCK.matcher(text)
+                .results()
+                .map(match -> new Block(match.group(1), match.group(2)))
+                .filter(block -> block.label().matches(labels))
+                .toList();
     }
 
-    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        return store;
+    /** Returns a trust manager that trusts only the file's certificates. */
+    public static TrustManager trust(Path file) throws IOException, GeneralSecurityException {
+        return TlsContexts.trusting(certificates(file));
     }
 
-    private static List<Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
-        CertificateFactory factory = CertificateFactory.getInstance("X.509");
-        List<Certificate> certificates = new ArrayList<>();
-        for (MatchResult block : blocks(file, ".*CERTIFICATE", "certificate")) {
-            certificates.add(factory.generateCertificate(new ByteArrayInputStream(content(block))));
+    /** Returns a key manager for a certificate chain and its unencrypted key, in PKCS#8 or OpenSSL's RSA or EC format. */
+    public static KeyManager identity(Path chainFile, Path keyFile) throws IOException, GeneralSecurityException {
+        List<X509Certificate> chain = certificates(chainFile);
+        return TlsContexts.presenting(key(keyFile, chain.get(0).getPublicKey()), chain);
+    }
+
+    private static List<X509Certificate> certificates(Path file) throws IOException, CertificateException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Block block : read(file, ".*CERTIFICATE", "certificate")) {
+            certificates.add(block.certificate());
         }
         return certificates;
     }
 
     private static PrivateKey key(Path file, PublicKey publicKey) throws IOException, GeneralSecurityException {
-        MatchResult block = blocks(file, "(RSA |EC )?PRIVATE KEY", "unencrypted private key")
-                .get(0);
-        byte[] pkcs8 = block.group(1).equals("PRIVATE KEY") ? content(block) : toPkcs8(content(block), publicKey);
+        Block block =
+                read(file, "(RSA |EC )?PRIVATE KEY", "unencrypted private key").get(0);
+        byte[] pkcs8 = block.label().equals("PRIVATE KEY") ? block.der() : toPkcs8(block.der(), publicKey);
         return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
     }
 
@@ -107,18 +113,11 @@ public final class PemFiles {
     }
 
     /** Returns the blocks whose label matches {@code labels}, and throws if there is none. */
-    private static List<MatchResult> blocks(Path file, String labels, String what) throws IOException {
-        List<MatchResult> blocks = BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
-                .results()
-                .filter(block -> block.group(1).matches(labels))
-                .toList();
+    private static List<Block> read(Path file, String labels, String what) throws IOException {
+        List<Block> blocks = blocks(Files.readString(file, StandardCharsets.ISO_8859_1), labels);
         if (blocks.isEmpty()) {
             throw new IOException(file + " contains no " + what);
         }
         return blocks;
-    }
-
-    private static byte[] content(MatchResult block) {
-        return Base64.getMimeDecoder().decode(block.group(2));
     }
 }

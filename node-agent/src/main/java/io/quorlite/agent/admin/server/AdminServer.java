@@ -26,15 +26,11 @@ import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,17 +109,6 @@ public final class AdminServer implements AutoCloseable {
             channel.pipeline().addLast(new SslHandler(engine));
             channel.attr(RequestHandler.CALLER_CHECK).set(check);
         });
-    }
-
-    /** Returns a TLS context that presents the certificate of {@code identity} and trusts its CAs. */
-    public static SSLContext context(TlsIdentity identity) {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {identity.keyManager()}, new TrustManager[] {identity.trustManager()}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot create a TLS context with this JDK", e);
-        }
     }
 
     private interface Preparation {

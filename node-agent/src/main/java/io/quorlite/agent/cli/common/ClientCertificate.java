@@ -5,24 +5,19 @@ import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.TextFile;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
-import java.util.List;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 
 /**
  * Builds the TLS context with which a CLI command calls a node's admin API over TCP. It uses {@code --cacert},
  * {@code --cert} and {@code --key}, which default to the CA and the admin certificate in the data directory.
  */
 public final class ClientCertificate {
-    private static final char[] NO_PASSWORD = {};
-
     private ClientCertificate() {}
 
     static SSLContext context(GlobalOptions options, DataFolder folder) {
@@ -48,31 +43,14 @@ public final class ClientCertificate {
 
     private static SSLContext context(Path caCertificate, Path certificate, Path key) {
         try {
-            KeyStore keyStore = empty();
-            PrivateKey privateKey = Pem.privateKey(read("--key", key));
-            List<X509Certificate> chain = Pem.certificates(read("--cert", certificate));
-            keyStore.setKeyEntry("own", privateKey, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(keyStore, NO_PASSWORD);
-            KeyStore trustStore = empty();
-            for (X509Certificate one : Pem.certificates(read("--cacert", caCertificate))) {
-                trustStore.setCertificateEntry("ca-" + trustStore.size(), one);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trustStore);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-            return context;
+            KeyManager identity = TlsContexts.presenting(
+                    Pem.privateKey(read("--key", key)), Pem.certificates(read("--cert", certificate)));
+            TrustManager trust = TlsContexts.trusting(Pem.certificates(read("--cacert", caCertificate)));
+            return TlsContexts.create(identity, trust);
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new AgentException(
                     ExitCode.IDENTITY, "cannot load the TLS certificates for --endpoint: " + e.getMessage());
         }
-    }
-
-    private static KeyStore empty() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        return store;
     }
 
     private static String read(String option, Path file) throws IOException {

@@ -7,13 +7,13 @@ import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.agent.support.http.Connections;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.replication.PeerAddress;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -28,7 +28,6 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,12 +152,11 @@ final class Endpoints {
     private Attempt attempt(PeerAddress endpoint, int number) {
         PinnedTrust trust = new PinnedTrust(pins, clusterId, clock);
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {trust}, null);
+            SSLContext context = TlsContexts.create(null, trust);
             SSLSocket socket = Connections.open(context, endpoint, CONNECT_MILLIS_MAX, CONNECT_MILLIS_MAX);
             socket.setSoTimeout(RESPONSE_MILLIS_MAX);
             return new Attempt(new Connected(endpoint, socket), null);
-        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             AgentException error = connectError(endpoint, trust, e);
             boolean retry = number < HANDSHAKES_MAX && error.exitCode() == ExitCode.UNREACHABLE && wasClosed(e);
             return retry ? attempt(endpoint, number + 1) : new Attempt(null, error);

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cluster.pki;
 
+import io.quorlite.jdbc.session.internal.PemFiles;
 import io.quorlite.server.internal.tls.PemBlocks;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -14,14 +15,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 /** Reads and writes certificates and private keys in PEM format. */
 public final class Pem {
-    private static final Pattern CERTIFICATE_BLOCK =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
-
     private Pem() {}
 
     /** Parses all certificates in {@code text}, in order. */
@@ -32,20 +28,19 @@ public final class Pem {
                 factory.generateCertificates(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))) {
             certificates.add((X509Certificate) certificate);
         }
-        if (certificates.isEmpty()) {
-            throw new CertificateException("no certificate found in the PEM data");
-        }
-        return List.copyOf(certificates);
+        return requireAny(certificates);
     }
 
     /** Parses the certificates in a file that may also contain keys and comments, as Go's TLS library accepts it. */
     public static List<X509Certificate> certificateBlocks(String text) throws CertificateException {
-        CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<X509Certificate> certificates = new ArrayList<>();
-        for (MatchResult block : CERTIFICATE_BLOCK.matcher(text).results().toList()) {
-            certificates.add((X509Certificate) factory.generateCertificate(
-                    new ByteArrayInputStream(block.group().getBytes(StandardCharsets.UTF_8))));
+        for (PemFiles.Block block : PemFiles.blocks(text, "CERTIFICATE")) {
+            certificates.add(block.certificate());
         }
+        return requireAny(certificates);
+    }
+
+    private static List<X509Certificate> requireAny(List<X509Certificate> certificates) throws CertificateException {
         if (certificates.isEmpty()) {
             throw new CertificateException("no certificate found in the PEM data");
         }

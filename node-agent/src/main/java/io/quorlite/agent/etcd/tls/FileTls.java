@@ -4,6 +4,7 @@ import io.quorlite.agent.cluster.pki.Credentials;
 import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.agent.cluster.pki.ReloadingIdentity;
 import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,14 +31,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -124,14 +122,7 @@ public final class FileTls {
     }
 
     private SSLContext context(ReloadedFiles<ReloadingIdentity> keys, @Nullable String serverHost) {
-        try {
-            X509ExtendedKeyManager keyManager = keys.get().tls().keyManager();
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {keyManager}, new TrustManager[] {new Verifier(serverHost)}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot create a TLS context with this JDK", e);
-        }
+        return TlsContexts.create(keys.get().tls().keyManager(), new Verifier(serverHost));
     }
 
     /** Returns the earliest expiry time of the certificates that this member presents. */

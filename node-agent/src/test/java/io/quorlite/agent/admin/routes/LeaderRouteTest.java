@@ -7,7 +7,6 @@ import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.server.AdminCaller;
 import io.quorlite.agent.admin.server.AdminRequest;
-import io.quorlite.agent.admin.server.AdminServer;
 import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.admin.status.LocalNode;
 import io.quorlite.agent.cluster.join.MemoryMembers;
@@ -55,7 +54,7 @@ class LeaderRouteTest {
                 store,
                 records,
                 new MemoryMembers(),
-                AdminServer.context(pki.identity(pki.node(1)).tls()),
+                pki.context(pki.node(1)),
                 () -> null,
                 () -> {});
         AtomicLong knownLeader = new AtomicLong(LEADER);

@@ -124,7 +124,7 @@ final class AdminServerTest {
         server = new AdminServer(
                 routes, new RequestTimeoutHandler.Limits(Duration.ofSeconds(2), Duration.ofMinutes(10)));
         start();
-        SSLSocket known = connect(AdminServer.context(pki.identity(admin).tls()));
+        SSLSocket known = connect(pki.context(admin));
         SSLSocket slow = unauthenticatedSocket();
         send(known, "GET /v1/node HTTP/1.1\r\n");
 
@@ -152,7 +152,7 @@ final class AdminServerTest {
     @Full
     void rejectsCrossSiteWritesButAllowsReads(String header, String status) throws Exception {
         start();
-        SSLContext browser = AdminServer.context(pki.identity(admin).tls());
+        SSLContext browser = pki.context(admin);
         String rest = " HTTP/1.1\r\nHost: n1.example:2381\r\nContent-Length: 0\r\n" + header + "\r\n\r\n";
 
         assertThat(exchange(connect(browser), "POST /v1/stop" + rest)).contains(" " + status + " ");
@@ -175,7 +175,7 @@ final class AdminServerTest {
     private String remote() {
         AdminClient client = new AdminClient(
                 Endpoint.parse("https://" + port),
-                AdminServer.context(pki.identity(admin).tls()));
+                pki.context(admin));
         return client.call("GET", "/v1/node", null, LONG);
     }
 

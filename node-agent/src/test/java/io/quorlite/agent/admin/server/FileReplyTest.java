@@ -11,6 +11,7 @@ import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.cluster.pki.TestPki;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
@@ -81,7 +82,7 @@ final class FileReplyTest {
                 .tls();
         clients = List.of(
                 new AdminClient(new Endpoint.Local(directory.resolve("admin.sock")), null),
-                new AdminClient(Endpoint.parse("https://" + port), AdminServer.context(admin)));
+                new AdminClient(Endpoint.parse("https://" + port), TlsContexts.create(admin.keyManager(), admin.trustManager())));
     }
 
     @AfterEach

@@ -132,7 +132,7 @@ final class UploadTest {
 
     private AdminClient remote(Credentials who) {
         return new AdminClient(
-                new Endpoint.Remote(port), AdminServer.context(pki.identity(who).tls()));
+                new Endpoint.Remote(port), pki.context(who));
     }
 
     private static AdminResponse.Sender sent(byte[] content) {

@@ -7,7 +7,6 @@ import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.server.AdminServer;
 import io.quorlite.agent.cluster.join.MemoryMembers;
 import io.quorlite.agent.cluster.pki.MemoryRecords;
 import io.quorlite.agent.cluster.pki.TestPki;
@@ -92,7 +91,7 @@ class StatusSourceTest {
                 store,
                 records,
                 new MemoryMembers().voter(N2, "n2", "127.0.0.1:1"),
-                AdminServer.context(pki.identity(pki.node(1)).tls()),
+                pki.context(pki.node(1)),
                 () -> null,
                 () -> {});
     }

@@ -1,5 +1,7 @@
 package io.quorlite.agent.cluster.pki;
 
+import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.tls.TlsIdentity;
 import java.math.BigInteger;
 import java.security.KeyPair;
 import java.security.cert.CertificateException;
@@ -8,6 +10,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Date;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -84,6 +87,12 @@ public final class TestPki {
         } catch (CertIOException | CertificateException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Returns a TLS context that presents {@code credentials} and trusts this CA. */
+    public SSLContext context(Credentials credentials) {
+        TlsIdentity tls = identity(credentials).tls();
+        return TlsContexts.create(tls.keyManager(), tls.trustManager());
     }
 
     /** Returns a TLS identity that presents {@code credentials} and trusts this CA. */

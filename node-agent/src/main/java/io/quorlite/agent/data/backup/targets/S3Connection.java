@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -114,12 +114,12 @@ final class S3Connection implements AutoCloseable {
                 .proxyConfiguration(proxyConfiguration(proxy));
         if (endpoint.getScheme().equals("https")
                 || proxy.map(URI::getScheme).orElse("").equals("https")) {
-            TrustManagerFactory trust = Optional.ofNullable(settings.caFile())
+            TrustManager trust = Optional.ofNullable(settings.caFile())
                     .or(() -> settings.variable("AWS_CA_BUNDLE").map(Path::of))
                     .or(() -> fromProfile("ca_bundle", Path::of))
                     .map(S3Trust::only)
                     .orElseGet(S3Trust::system);
-            builder.tlsTrustManagersProvider(trust::getTrustManagers);
+            builder.tlsTrustManagersProvider(() -> new TrustManager[] {trust});
         }
         return builder.build();
     }

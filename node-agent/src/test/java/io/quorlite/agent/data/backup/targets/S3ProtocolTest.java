@@ -37,7 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -350,8 +350,8 @@ class S3ProtocolTest {
 
     @Test
     void trustsPublicCasByDefault() {
-        for (TrustManagerFactory trust : List.of(S3Trust.system(), S3Trust.runtime())) {
-            assertThat(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers())
+        for (TrustManager trust : List.of(S3Trust.system(), S3Trust.runtime())) {
+            assertThat(((X509TrustManager) trust).getAcceptedIssuers())
                     .anyMatch(ca -> ca.getSubjectX500Principal().getName().contains("Amazon Root CA 1"));
         }
     }
