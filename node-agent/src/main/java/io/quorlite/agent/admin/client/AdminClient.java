@@ -7,6 +7,7 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.AdminResponse;
 import io.quorlite.agent.support.http.Connections;
+import io.quorlite.agent.support.http.IncomingResponse;
 import io.quorlite.agent.support.http.Json;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.EOFException;
@@ -243,7 +244,7 @@ public final class AdminClient {
     }
 
     private AgentException unreachable(IOException e, Duration timeout) {
-        if (e instanceof AdminResponse.NotHttpException || isPlainText(e)) {
+        if (e instanceof IncomingResponse.NotHttpException || isPlainText(e)) {
             return notAnAdminApi(e instanceof SSLException ? "data that is not TLS" : "data that is not HTTP");
         }
         if (endpoint instanceof Endpoint.Local local && isDenied(e)) {

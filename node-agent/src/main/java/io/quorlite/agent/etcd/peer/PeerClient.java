@@ -1,20 +1,16 @@
 package io.quorlite.agent.etcd.peer;
 
 import io.quorlite.agent.etcd.tls.FileTls;
+import io.quorlite.agent.support.http.IncomingResponse;
 import io.quorlite.replication.PeerAddress;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerClient {
     private static final int CONNECT_MILLIS = 2_000;
     private static final int READ_MILLIS = 10_000;
-    private static final int HEAD_BYTES_MAX = 16 << 10;
     private static final int TEXT_BYTES_MAX = 4 << 20;
-    private static final Pattern STATUS = Pattern.compile("^http/1\\.[01] (\\d{3})");
-    private static final Pattern LENGTH = Pattern.compile("\r\ncontent-length: *(\\d{1,18})\r\n");
 
     private final @Nullable FileTls tls;
 
@@ -71,19 +64,7 @@ public final class PeerClient {
             Socket socket = tls == null ? plain : tls.dialing(peer, plain);
             String request = method + " " + path + " HTTP/1.1\r\nHost: " + peer + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            InputStream in = new BufferedInputStream(socket.getInputStream());
-            String head = head(in);
-            Matcher status = STATUS.matcher(head);
-            if (!status.find()) {
-                throw new IOException("the server at " + peer + " does not respond with HTTP");
-            }
-            Matcher length = LENGTH.matcher(head);
-            return new Response(
-                    plain,
-                    in,
-                    Integer.parseInt(status.group(1)),
-                    length.find() ? Long.parseLong(length.group(1)) : 0,
-                    head.contains("\r\n" + PeerRoutes.PRODUCT_HEADER + ":"));
+            return new Response(plain, IncomingResponse.read(new BufferedInputStream(socket.getInputStream())));
         } catch (IOException | RuntimeException e) {
             plain.close();
             throw e;
@@ -99,51 +80,28 @@ public final class PeerClient {
         }
     }
 
-    private static String head(InputStream in) throws IOException {
-        StringBuilder head = new StringBuilder();
-        while (head.indexOf("\r\n\r\n", Math.max(0, head.length() - 4)) < 0) {
-            int next = in.read();
-            if (next < 0 || head.length() == HEAD_BYTES_MAX) {
-                throw new EOFException("the peer sent no complete HTTP response");
-            }
-            head.append((char) next);
-        }
-        return head.toString().toLowerCase(Locale.ROOT);
-    }
-
     /** A response whose body has not been read yet. A body without a stated length counts as empty. */
     public static final class Response implements AutoCloseable {
         private final Socket socket;
-        private final InputStream in;
-        private final int status;
-        private final long length;
-        private final boolean quorlite;
+        private final IncomingResponse incoming;
 
-        private Response(Socket socket, InputStream in, int status, long length, boolean quorlite) {
+        private Response(Socket socket, IncomingResponse incoming) {
             this.socket = socket;
-            this.in = in;
-            this.status = status;
-            this.length = length;
-            this.quorlite = quorlite;
+            this.incoming = incoming;
         }
 
         public int status() {
-            return status;
+            return incoming.status();
         }
 
         /** Returns whether the peer runs Quorlite. */
         public boolean isQuorlite() {
-            return quorlite;
+            return incoming.hasHeader(PeerRoutes.PRODUCT_HEADER);
         }
 
         /** Reads a body of at most 4 MiB. */
         public String text() throws IOException {
-            if (length > TEXT_BYTES_MAX) {
-                throw new IOException("the peer's response has " + length + " bytes; the limit is " + TEXT_BYTES_MAX);
-            }
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            transferTo(bytes);
-            return bytes.toString(StandardCharsets.UTF_8);
+            return incoming.text(TEXT_BYTES_MAX);
         }
 
         /**
@@ -152,15 +110,7 @@ public final class PeerClient {
          * @throws EOFException if the body is truncated
          */
         public void transferTo(OutputStream out) throws IOException {
-            byte[] buffer = new byte[64 << 10];
-            for (long left = length; left > 0; ) {
-                int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));
-                if (read < 0) {
-                    throw new EOFException("the peer closed the connection " + left + " bytes before the end");
-                }
-                out.write(buffer, 0, read);
-                left -= read;
-            }
+            incoming.transferTo(out);
         }
 
         @Override

@@ -3,36 +3,20 @@ package io.quorlite.agent.support.http;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import java.io.ByteArrayOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A response of the admin API. It always has a Content-Length, because the server never uses chunked encoding. */
 public record AdminResponse(int status, String body) {
-    private static final int HEAD_BYTES_MAX = 16 << 10;
     private static final int BODY_BYTES_MAX = 16 << 20;
 
     private static final int CONTINUE = 100;
 
-    private static final String START = "HTTP/1.";
-    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.\\d (\\d{3})\\b");
-    private static final Pattern LENGTH = Pattern.compile("(?i)content-length:\\s*(\\d{1,18})\\s*");
-
-    /** Signals that the peer does not speak HTTP. */
-    public static final class NotHttpException extends IOException {
-        private static final long serialVersionUID = 1;
-
-        NotHttpException() {
-            super("the response is not HTTP");
-        }
-    }
 
     /** Signals that a request was sent but no complete response arrived, so its outcome is unknown. */
     public static final class ResponseLostException extends IOException {
@@ -119,7 +103,7 @@ public record AdminResponse(int status, String body) {
         out.write(request.toByteArray());
         out.flush();
         try {
-            return read(in, receiver);
+            return read(IncomingResponse.read(in), receiver);
         } catch (IOException e) {
             throw new ResponseLostException(e);
         }
@@ -136,9 +120,9 @@ public record AdminResponse(int status, String body) {
         StringBuilder head = start(host, method, path).append("Expect: 100-continue\r\n");
         out.write(finishHeaders(head, sender.length()));
         out.flush();
-        String[] first = head(in).split("\r\n");
-        if (status(first) != CONTINUE) {
-            return read(first, in, null);
+        IncomingResponse first = IncomingResponse.read(in);
+        if (first.status() != CONTINUE) {
+            return read(first, null);
         }
         try {
             sender.send(out);
@@ -147,7 +131,7 @@ public record AdminResponse(int status, String body) {
             return readEarlyResponse(in, e);
         }
         try {
-            return read(in, null);
+            return read(IncomingResponse.read(in), null);
         } catch (IOException e) {
             throw new ResponseLostException(e);
         }
@@ -159,7 +143,7 @@ public record AdminResponse(int status, String body) {
      */
     private static AdminResponse readEarlyResponse(InputStream in, IOException failure) throws IOException {
         try {
-            return read(in, null);
+            return read(IncomingResponse.read(in), null);
         } catch (IOException e) {
             failure.addSuppressed(e);
             throw failure;
@@ -201,27 +185,11 @@ public record AdminResponse(int status, String body) {
         }
     }
 
-    private static AdminResponse read(InputStream in, @Nullable Receiver receiver) throws IOException {
-        return read(head(in).split("\r\n"), in, receiver);
-    }
-
-    private static int status(String[] lines) throws IOException {
-        Matcher first = STATUS.matcher(lines[0]);
-        if (!first.lookingAt()) {
-            throw new NotHttpException();
-        }
-        return Integer.parseInt(first.group(1));
-    }
-
-    private static AdminResponse read(String[] lines, InputStream in, @Nullable Receiver receiver) throws IOException {
-        int status = status(lines);
-        long length = -1;
-        for (String line : lines) {
-            Matcher stated = LENGTH.matcher(line);
-            length = stated.matches() ? Long.parseLong(stated.group(1)) : length;
-        }
+    private static AdminResponse read(IncomingResponse response, @Nullable Receiver receiver) throws IOException {
+        int status = response.status();
+        long length = response.length();
         if (receiver != null && status / 100 == 2 && length >= 0) {
-            receiver.receive(in, length);
+            receiver.receive(response.body(), length);
             return new AdminResponse(status, "");
         }
         if (length < 0) {
@@ -235,31 +203,6 @@ public record AdminResponse(int status, String body) {
                             + ".",
                     "Read such a value with etcdctl.");
         }
-        byte[] body = in.readNBytes((int) length);
-        if (body.length < length) {
-            throw new EOFException("the response body is truncated");
-        }
-        return new AdminResponse(status, new String(body, StandardCharsets.UTF_8));
-    }
-
-    private static String head(InputStream in) throws IOException {
-        ByteArrayOutputStream head = new ByteArrayOutputStream();
-        int ends = 0; // bytes of CRLF CRLF matched so far
-        while (ends < 4) {
-            int next = in.read();
-            if (next < 0 || head.size() > HEAD_BYTES_MAX) {
-                throw new EOFException(
-                        head.size() == 0
-                                ? "connection closed without a response"
-                                : "the response headers are truncated or too long");
-            }
-            head.write(next);
-            if (head.size() <= START.length() && next != START.charAt(head.size() - 1)) {
-                // fail early: a server that does not speak HTTP may never send the blank line that ends the headers
-                throw new NotHttpException();
-            }
-            ends = next == (ends % 2 == 0 ? '\r' : '\n') ? ends + 1 : next == '\r' ? 1 : 0;
-        }
-        return head.toString(StandardCharsets.US_ASCII);
+        return new AdminResponse(status, response.text(BODY_BYTES_MAX));
     }
 }
