@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.quorlite.internal.support.EventLoops;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.BindException;
@@ -78,7 +79,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
     private Channel bind(InetSocketAddress address) throws BindException {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loops.group())
-                .channel(loops.serverChannel())
+                .channel(EventLoops.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.ALLOCATOR, loops.buffers().allocator())

@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.quorlite.internal.support.EventLoops;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -178,7 +179,7 @@ final class OutboundPeer implements PeerConnection.Owner {
         CompletableFuture<PeerConnection> outcome = new CompletableFuture<>();
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(loops.clientChannel())
+                .channel(EventLoops.clientChannel())
                 .option(ChannelOption.ALLOCATOR, loops.buffers().allocator())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, config.connectTimeoutMillis() << timeouts)

@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AttributeKey;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ public record CallOrigin(
     }
 
     public static CallOrigin of(Channel channel, @Nullable SslHandler tls) {
-        X509Certificate certificate = tls == null ? null : certificate(tls);
+        X509Certificate certificate = tls == null ? null : certificate(tls.engine().getSession());
         return new CallOrigin(
                 certificate,
                 Boolean.TRUE.equals(channel.attr(LOCAL).get()),
@@ -48,9 +49,10 @@ public record CallOrigin(
                 ClientName.of(certificate, channel.remoteAddress()));
     }
 
-    private static @Nullable X509Certificate certificate(SslHandler tls) {
+    /** Returns the certificate that the client presented in the handshake, or null if it presented none. */
+    public static @Nullable X509Certificate certificate(SSLSession session) {
         try {
-            return (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+            return (X509Certificate) session.getPeerCertificates()[0];
         } catch (SSLPeerUnverifiedException e) {
             return null;
         }

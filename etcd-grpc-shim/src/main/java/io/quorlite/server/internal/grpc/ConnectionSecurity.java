@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -54,11 +53,8 @@ public final class ConnectionSecurity {
                     return engine;
                 },
                 session -> {
-                    try {
-                        return check.refusal((X509Certificate) session.getPeerCertificates()[0], 0);
-                    } catch (SSLPeerUnverifiedException e) {
-                        return "the client presented no certificate";
-                    }
+                    X509Certificate certificate = CallOrigin.certificate(session);
+                    return certificate == null ? "the client presented no certificate" : check.refusal(certificate, 0);
                 });
     }
 

@@ -18,6 +18,7 @@ import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.quorlite.jdbc.session.internal.SessionStream;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
 import io.quorlite.server.internal.flow.MetadataMemoryHandler;
 import io.quorlite.server.internal.flow.ResponseProgressHandler;
 import io.quorlite.server.internal.grpc.ClientListener.Protocol;
@@ -25,8 +26,6 @@ import io.quorlite.server.internal.http.HttpBodyAggregator;
 import io.quorlite.server.internal.http.HttpServerContext;
 import io.quorlite.server.internal.loop.DedicatedLoops;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -76,12 +75,12 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
      */
     private final class Sniffer extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler grpcHandler;
+        private final ConnectionTimeout timeout = new ConnectionTimeout(HttpBodyAggregator.REQUEST_TIMEOUT);
         private ByteBuf first = Unpooled.EMPTY_BUFFER;
         private @Nullable ProtocolNegotiationEvent negotiation;
         private @Nullable SslHandler tls;
         private boolean rejected;
         private boolean moving;
-        private @Nullable Future<?> timeout;
 
         Sniffer(GrpcHttp2ConnectionHandler grpcHandler) {
             this.grpcHandler = grpcHandler;
@@ -93,8 +92,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
             if (security != null && !listener.plaintext()) {
                 addTls(ctx, security);
             }
-            timeout = ctx.executor()
-                    .schedule((Runnable) ctx::close, HttpBodyAggregator.REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
+            timeout.start(ctx);
         }
 
         @Override
@@ -201,9 +199,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
 
         @Override
         public void handlerRemoved(ChannelHandlerContext ctx) {
-            if (timeout != null) {
-                timeout.cancel(false);
-            }
+            timeout.cancel();
             first.release();
         }
     }

@@ -84,7 +84,7 @@ final class HranaSocket implements WebSocketSession.Receiver {
         helloTimeout = socket.eventLoop()
                 .schedule(
                         () -> close(CloseCode.POLICY_VIOLATION, "the client sent no hello message"),
-                        HttpBodyAggregator.REQUEST_SECONDS_MAX,
+                        HttpBodyAggregator.REQUEST_TIMEOUT.toSeconds(),
                         TimeUnit.SECONDS);
     }
 

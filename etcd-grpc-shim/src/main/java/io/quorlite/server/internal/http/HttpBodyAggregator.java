@@ -8,10 +8,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpContentException;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
 
 /**
  * Collects the chunks of an HTTP request body into one request. The body counts against the memory limit of
@@ -22,14 +21,15 @@ public final class HttpBodyAggregator extends HttpObjectAggregator {
     static final int SMALL_BYTES = 16 << 10;
 
     /** The time that a client has to send its complete request before it is disconnected. */
-    public static final long REQUEST_SECONDS_MAX = 60;
+    public static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
     private final ResponseMemoryLimiter memory;
     private int chargedBytes;
     private boolean begun;
     // whether this socket read produced an HTTP message, rather than just part of the headers
     private boolean receivedPart;
-    private @Nullable Future<?> timeout; // closes the connection if a request that spans several reads takes too long
+    // runs while a request spans several reads
+    private final ConnectionTimeout timeout = new ConnectionTimeout(REQUEST_TIMEOUT);
 
     HttpBodyAggregator(ResponseMemoryLimiter memory, int bytesMax) {
         super(bytesMax);
@@ -50,8 +50,8 @@ public final class HttpBodyAggregator extends HttpObjectAggregator {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
-        if ((begun || !receivedPart) && timeout == null) {
-            timeout = ctx.executor().schedule((Runnable) ctx::close, REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
+        if (begun || !receivedPart) {
+            timeout.start(ctx);
         }
         receivedPart = false;
         super.channelReadComplete(ctx);
@@ -59,10 +59,7 @@ public final class HttpBodyAggregator extends HttpObjectAggregator {
 
     private void requestComplete() {
         begun = false;
-        if (timeout != null) {
-            timeout.cancel(false);
-            timeout = null;
-        }
+        timeout.cancel();
     }
 
     @Override

@@ -9,13 +9,13 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.quorlite.server.internal.flow.CallOrigin;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -141,7 +141,7 @@ public final class HttpExchange {
             writer.flush();
         });
         try {
-            if (!sent.get(HttpHandler.UNREAD_SECONDS_MAX, TimeUnit.SECONDS)) {
+            if (!sent.get(HttpHandler.UNREAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IOException("the client has disconnected");
             }
         } catch (InterruptedException e) {
@@ -171,11 +171,7 @@ public final class HttpExchange {
     }
 
     private void endAfter(ChannelFuture last) {
-        if (!last.isDone()) {
-            Future<?> timeout =
-                    ctx.executor().schedule((Runnable) ctx::close, HttpHandler.UNREAD_SECONDS_MAX, TimeUnit.SECONDS);
-            var unused = last.addListener(done -> timeout.cancel(false));
-        }
+        ConnectionTimeout.limit(ctx, last, HttpHandler.UNREAD_TIMEOUT);
         var unused = last.addListener(done -> onEnd.run());
     }
 

@@ -23,7 +23,9 @@ import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -43,10 +45,10 @@ final class HttpHandler extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
 
     /** The time that a client has to read a health check, metrics or error response before it is disconnected. */
-    static final long UNREAD_SECONDS_MAX = 30;
+    static final Duration UNREAD_TIMEOUT = Duration.ofSeconds(30);
 
     /** How long the rest of a rejected request is read and discarded before the connection is closed. */
-    private static final long LINGER_SECONDS_MAX = 5;
+    private static final Duration LINGER_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * The size up to which memory for an HTTP response or for parsing a request is granted even if the server's memory
@@ -167,14 +169,9 @@ final class HttpHandler extends ChannelDuplexHandler {
             return;
         }
         ChannelFuture written = writer.send(reply);
-        Future<?> timeout = written.isDone()
-                ? null
-                : ctx.executor().schedule((Runnable) ctx::close, UNREAD_SECONDS_MAX, TimeUnit.SECONDS);
+        ConnectionTimeout.limit(ctx, written, UNREAD_TIMEOUT);
         var unused = written.addListener(done -> {
             shared.responseMemory().count(-bytes);
-            if (timeout != null) {
-                timeout.cancel(false);
-            }
             onResponseSent(ctx, writer);
         });
     }
@@ -383,8 +380,7 @@ final class HttpHandler extends ChannelDuplexHandler {
             }
         });
         ctx.channel().config().setAutoRead(true);
-        Future<?> timeout = ctx.executor().schedule((Runnable) ctx::close, LINGER_SECONDS_MAX, TimeUnit.SECONDS);
-        var unused = ctx.channel().closeFuture().addListener(closed -> timeout.cancel(false));
+        new ConnectionTimeout(LINGER_TIMEOUT).start(ctx);
     }
 
     private static @Nullable HttpReply rejection(Throwable cause) {

@@ -12,11 +12,10 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketClos
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class WebSocketReader extends WebSocket13FrameDecoder {
     private final ResponseMemoryLimiter memory;
     private final int messageBytesMax;
+    private final ConnectionTimeout timeout = new ConnectionTimeout(HttpBodyAggregator.REQUEST_TIMEOUT);
     private @Nullable ByteBuf fragments;
     private long chargedBytes;
-    private @Nullable Future<?> timeout;
     private boolean failed;
 
     WebSocketReader(ResponseMemoryLimiter memory, int messageBytesMax) {
@@ -52,11 +51,10 @@ final class WebSocketReader extends WebSocket13FrameDecoder {
         long more = buffered - chargedBytes;
         chargedBytes = buffered;
         memory.count(more);
-        if (buffered > 0 && timeout == null) {
-            timeout = ctx.executor()
-                    .schedule((Runnable) ctx::close, HttpBodyAggregator.REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
-        } else if (buffered == 0) {
-            cancelTimeout();
+        if (buffered > 0) {
+            timeout.start(ctx);
+        } else {
+            timeout.cancel();
         }
         if (more > 0 && buffered > HttpBodyAggregator.SMALL_BYTES) {
             try {
@@ -100,7 +98,7 @@ final class WebSocketReader extends WebSocket13FrameDecoder {
             message.writeBytes(frame.content());
             if (frame.isFinalFragment()) {
                 fragments = null;
-                cancelTimeout();
+                timeout.cancel();
                 out.add(new BinaryWebSocketFrame(message));
             }
         } finally {
@@ -108,16 +106,9 @@ final class WebSocketReader extends WebSocket13FrameDecoder {
         }
     }
 
-    private void cancelTimeout() {
-        if (timeout != null) {
-            timeout.cancel(false);
-            timeout = null;
-        }
-    }
-
     @Override
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
-        cancelTimeout();
+        timeout.cancel();
         memory.count(-chargedBytes);
         chargedBytes = 0;
         if (fragments != null) {

@@ -12,15 +12,14 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.PingWebSocket
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that was upgraded to a WebSocket. The session handles control frames and the closing handshake, and passes
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WebSocketSession {
     /** How long the client has to complete the closing handshake before it is disconnected. */
-    private static final long CLOSE_SECONDS_MAX = 5;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The bytes that a close frame has for its reason. */
     private static final int REASON_BYTES_MAX = 123;
@@ -64,9 +63,9 @@ public final class WebSocketSession {
     private final ChannelHandlerContext http;
     private final HttpServerContext shared;
     private final WebSocketWriter writer;
+    private final ConnectionTimeout closeTimeout = new ConnectionTimeout(CLOSE_TIMEOUT);
+    private final ConnectionTimeout unreadTimeout = new ConnectionTimeout(HttpHandler.UNREAD_TIMEOUT);
     private volatile boolean closing;
-    private @Nullable Future<?> closeTimeout;
-    private @Nullable Future<?> unreadTimeout;
     private int unsentParts;
 
     /** @param http the context of the connection's {@link HttpHandler} */
@@ -135,8 +134,7 @@ public final class WebSocketSession {
             boolean last = i == parts.size() - 1;
             var unused = writer.part(Unpooled.wrappedBuffer(parts.get(i)), last).addListener(done -> {
                 unsentParts--;
-                cancel(unreadTimeout);
-                unreadTimeout = null;
+                unreadTimeout.cancel();
                 watchUnsentParts();
                 if (last) {
                     sent.complete(null);
@@ -148,8 +146,8 @@ public final class WebSocketSession {
     }
 
     private void watchUnsentParts() {
-        if (unsentParts > 0 && unreadTimeout == null) {
-            unreadTimeout = closeAfter(HttpHandler.UNREAD_SECONDS_MAX);
+        if (unsentParts > 0) {
+            unreadTimeout.start(http);
         }
     }
 
@@ -169,21 +167,7 @@ public final class WebSocketSession {
     void awaitClose() {
         closing = true;
         setReading(true);
-        if (closeTimeout == null) {
-            closeTimeout = closeAfter(CLOSE_SECONDS_MAX);
-        }
-    }
-
-    private @Nullable Future<?> closeAfter(long seconds) {
-        return http.channel().isActive()
-                ? http.executor().schedule((Runnable) http::close, seconds, TimeUnit.SECONDS)
-                : null;
-    }
-
-    private static void cancel(@Nullable Future<?> timeout) {
-        if (timeout != null) {
-            timeout.cancel(false);
-        }
+        closeTimeout.start(http);
     }
 
     private final class Frames extends ChannelInboundHandlerAdapter {
@@ -213,8 +197,6 @@ public final class WebSocketSession {
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
             receiver.disconnected();
-            cancel(closeTimeout);
-            cancel(unreadTimeout);
             ctx.fireChannelInactive();
         }
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class HttpBodyAggregatorTest {
     private static final int PART_BYTES = 20_000;
+    private static final long REQUEST_SECONDS = HttpBodyAggregator.REQUEST_TIMEOUT.toSeconds();
 
     private final ResponseMemoryLimiter memory = new ResponseMemoryLimiter(PART_BYTES);
     private final EmbeddedChannel connection = new EmbeddedChannel(new HttpBodyAggregator(memory, 10 * PART_BYTES));
@@ -62,10 +63,10 @@ class HttpBodyAggregatorTest {
     void closesConnectionIfRequestBodyTimesOut() {
         begin();
         part();
-        connection.advanceTimeBy(HttpBodyAggregator.REQUEST_SECONDS_MAX - 1, TimeUnit.SECONDS);
+        connection.advanceTimeBy(REQUEST_SECONDS - 1, TimeUnit.SECONDS);
         connection.writeInbound(LastHttpContent.EMPTY_LAST_CONTENT);
         begin();
-        connection.advanceTimeBy(HttpBodyAggregator.REQUEST_SECONDS_MAX - 1, TimeUnit.SECONDS);
+        connection.advanceTimeBy(REQUEST_SECONDS - 1, TimeUnit.SECONDS);
         connection.runScheduledPendingTasks();
         assertThat(connection.isOpen()).isTrue();
 
@@ -78,12 +79,12 @@ class HttpBodyAggregatorTest {
     void closesConnectionIfRequestHeadersTimeOut() {
         EmbeddedChannel bytes = new EmbeddedChannel(new HttpServerCodec(), new HttpBodyAggregator(memory, PART_BYTES));
         send(bytes, "GET / HTTP/1.1\r\n\r\n");
-        bytes.advanceTimeBy(2 * HttpBodyAggregator.REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
+        bytes.advanceTimeBy(2 * REQUEST_SECONDS, TimeUnit.SECONDS);
         bytes.runScheduledPendingTasks();
         assertThat(bytes.isOpen()).as("it may ask again some time").isTrue();
 
         send(bytes, "GET / HTTP/1.1\r\nHo");
-        bytes.advanceTimeBy(HttpBodyAggregator.REQUEST_SECONDS_MAX - 1, TimeUnit.SECONDS);
+        bytes.advanceTimeBy(REQUEST_SECONDS - 1, TimeUnit.SECONDS);
         send(bytes, "st");
         assertThat(bytes.isOpen()).isTrue();
         bytes.advanceTimeBy(2, TimeUnit.SECONDS);

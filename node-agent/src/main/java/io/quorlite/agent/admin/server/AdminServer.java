@@ -7,8 +7,6 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerDomainSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
@@ -30,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,20 +98,15 @@ public final class AdminServer implements AutoCloseable {
      * {@code identity} for each connection, so a renewed certificate takes effect without a restart.
      */
     public void listen(PeerAddress address, TlsIdentity identity, CallerCheck check) throws IOException {
-        Class<? extends ServerChannel> type =
-                Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
         UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
-        bind(type, new InetSocketAddress(address.host(), address.port()), unauthenticated, channel -> {
+        SocketAddress local = new InetSocketAddress(address.host(), address.port());
+        bind(EventLoops.serverChannel(), local, unauthenticated, channel -> {
             SSLEngine engine = identity.acceptingEngine();
             engine.setWantClientAuth(true); // optional: a joining node has no certificate yet
             engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
             channel.pipeline().addLast(new SslHandler(engine));
             channel.attr(RequestHandler.CALLER_CHECK).set(check);
         });
-    }
-
-    private interface Preparation {
-        void prepare(Channel channel);
     }
 
     private void logSuppressedRejections() {
@@ -132,7 +126,7 @@ public final class AdminServer implements AutoCloseable {
             Class<? extends ServerChannel> type,
             SocketAddress address,
             @Nullable UnauthenticatedConnections unauthenticated,
-            Preparation preparation)
+            Consumer<Channel> preparation)
             throws IOException {
         EventLoopGroup loop = loop();
         ServerBootstrap bootstrap = new ServerBootstrap()
@@ -142,7 +136,7 @@ public final class AdminServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        preparation.prepare(channel);
+                        preparation.accept(channel);
                         channel.pipeline()
                                 .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX))
                                 .addLast(new UploadHandler(routes, threads))

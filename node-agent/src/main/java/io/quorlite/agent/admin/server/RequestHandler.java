@@ -22,12 +22,12 @@ import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.ErrorReply;
 import io.quorlite.agent.support.http.Json;
+import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.grpc.RejectionLog;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.RejectedExecutionException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,12 +134,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         String address = channel.remoteAddress() instanceof InetSocketAddress from
                 ? from.getAddress().getHostAddress()
                 : "";
-        try {
-            X509Certificate leaf = (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
-            return check.caller(leaf, address);
-        } catch (SSLPeerUnverifiedException e) {
-            return new AdminCaller(AdminCaller.Kind.ANONYMOUS, "", address);
-        }
+        X509Certificate leaf = CallOrigin.certificate(tls.engine().getSession());
+        return leaf == null ? new AdminCaller(AdminCaller.Kind.ANONYMOUS, "", address) : check.caller(leaf, address);
     }
 
     private static AdminReply failed(AdminRequest request, Throwable failure) {

@@ -5,9 +5,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,16 +18,16 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
     private final Limits limits;
     private final @Nullable UnauthenticatedConnections unauthenticated;
     private boolean authenticated; // whether the client has authenticated
-    private @Nullable Future<?> deadline; // the scheduled close of the connection; set only while a request is awaited
+    private ConnectionTimeout timeout; // runs only while a request is awaited
 
     /**
      * The time that a client has to send a complete request, measured from when it connected or received the previous
      * response.
      *
-     * @param strangers the timeout for unauthenticated clients, which includes the TLS handshake
-     * @param others the timeout for authenticated clients
+     * @param unauthenticated the timeout for unauthenticated clients, which includes the TLS handshake
+     * @param authenticated the timeout for authenticated clients
      */
-    record Limits(Duration strangers, Duration others) {
+    record Limits(Duration unauthenticated, Duration authenticated) {
         static final Limits DEFAULT = new Limits(Duration.ofSeconds(10), Duration.ofSeconds(60));
     }
 
@@ -41,6 +40,7 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
         this.limits = limits;
         this.unauthenticated = unauthenticated;
         this.authenticated = unauthenticated == null;
+        this.timeout = new ConnectionTimeout(authenticated ? limits.authenticated() : limits.unauthenticated());
     }
 
     @Override
@@ -48,14 +48,14 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
         if (unauthenticated != null) {
             unauthenticated.add(ctx.channel());
         }
-        await(ctx);
+        timeout.restart(ctx);
         ctx.fireChannelActive();
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == UploadHandler.CHUNK_RECEIVED) {
-            await(ctx);
+            timeout.restart(ctx);
         }
         boolean handshakeSucceeded = event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess();
         if (handshakeSucceeded
@@ -63,7 +63,9 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
                 && RequestHandler.caller(ctx.channel()).kind() != AdminCaller.Kind.ANONYMOUS) {
             untrack(ctx);
             authenticated = true;
-            await(ctx);
+            timeout.cancel();
+            timeout = new ConnectionTimeout(limits.authenticated());
+            timeout.start(ctx);
         }
         ctx.fireUserEventTriggered(event);
     }
@@ -71,7 +73,7 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (message instanceof FullHttpRequest) {
-            stopWaiting();
+            timeout.cancel();
             if (unauthenticated != null && !authenticated) {
                 unauthenticated.markBusy(ctx.channel());
             }
@@ -86,13 +88,12 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
             if (unauthenticated != null && !authenticated) {
                 unauthenticated.markIdle(ctx.channel());
             }
-            await(ctx);
+            timeout.restart(ctx);
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        stopWaiting();
         untrack(ctx);
         ctx.fireChannelInactive();
     }
@@ -100,19 +101,6 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
     private void untrack(ChannelHandlerContext ctx) {
         if (unauthenticated != null && !authenticated) {
             unauthenticated.remove(ctx.channel());
-        }
-    }
-
-    private void await(ChannelHandlerContext ctx) {
-        stopWaiting();
-        long millis = (authenticated ? limits.others() : limits.strangers()).toMillis();
-        deadline = ctx.executor().schedule((Runnable) ctx::close, millis, TimeUnit.MILLISECONDS);
-    }
-
-    private void stopWaiting() {
-        if (deadline != null) {
-            deadline.cancel(false);
-            deadline = null;
         }
     }
 }

@@ -1,8 +1,9 @@
 package io.quorlite.agent.etcd.peer;
 
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelProgressiveFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelProgressiveFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultLastHttpContent;
@@ -18,18 +19,16 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedNioFile;
 import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
-import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
-import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
 import io.quorlite.agent.etcd.peer.PeerRoutes.Reply;
 import io.quorlite.agent.host.config.Version;
 import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
 import io.quorlite.server.internal.grpc.RejectionLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +37,10 @@ import org.slf4j.LoggerFactory;
 final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerHttpHandler.class);
     private static final RejectionLog ETCD_PEERS = new RejectionLog(LOG, 1, Duration.ofMinutes(1), System::nanoTime);
-    private static final int IDLE_SECONDS = 30;
+
+    /** The time that a client has to send its request, and to read each chunk of the response. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private static final int CHUNK_BYTES = 64 << 10;
     private static final String NO_MIXED_CLUSTER =
             "this member runs Quorlite, which cannot share a cluster with etcd members. Run Quorlite on all members:"
@@ -46,6 +48,7 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
 
     private final PeerRoutes routes;
     private final Executor executor;
+    private final ConnectionTimeout timeout = new ConnectionTimeout(TIMEOUT);
     private boolean serving;
 
     private PeerHttpHandler(PeerRoutes routes, Executor executor) {
@@ -56,10 +59,14 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
     /** Appends the HTTP handlers to the pipeline of {@code ctx}. */
     static void install(ChannelHandlerContext ctx, PeerRoutes routes, Executor executor) {
         ctx.pipeline()
-                .addLast(new IdleStateHandler(true, 0, 0, IDLE_SECONDS, TimeUnit.SECONDS))
                 .addLast(new HttpServerCodec())
                 .addLast(new ChunkedWriteHandler())
                 .addLast(new PeerHttpHandler(routes, executor));
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        timeout.start(ctx);
     }
 
     @Override
@@ -68,6 +75,7 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         serving = true;
+        timeout.restart(ctx);
         QueryStringDecoder target = new QueryStringDecoder(request.uri());
         String path = target.rawPath();
         PeerRoutes.Handler route = routes.find(request.method().name(), path);
@@ -100,7 +108,7 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private static void sendFromEventLoop(ChannelHandlerContext ctx, Reply reply) {
+    private void sendFromEventLoop(ChannelHandlerContext ctx, Reply reply) {
         try {
             ctx.executor().execute(() -> send(ctx, reply));
         } catch (RejectedExecutionException e) {
@@ -108,7 +116,7 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private static void send(ChannelHandlerContext ctx, Reply reply) {
+    private void send(ChannelHandlerContext ctx, Reply reply) {
         Path file = reply.file();
         Object content;
         long length;
@@ -128,14 +136,17 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
                 .set(HttpHeaderNames.CONTENT_LENGTH, length)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         ctx.write(head);
-        ctx.writeAndFlush(content).addListener(ChannelFutureListener.CLOSE);
-    }
+        ctx.writeAndFlush(content, ctx.newProgressivePromise().addListener(new ChannelProgressiveFutureListener() {
+            @Override
+            public void operationProgressed(ChannelProgressiveFuture write, long progress, long total) {
+                timeout.restart(ctx);
+            }
 
-    @Override
-    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof IdleStateEvent) {
-            ctx.close();
-        }
+            @Override
+            public void operationComplete(ChannelProgressiveFuture write) {
+                ctx.close();
+            }
+        }));
     }
 
     @Override

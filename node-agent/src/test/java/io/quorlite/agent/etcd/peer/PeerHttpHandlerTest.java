@@ -37,8 +37,9 @@ class PeerHttpHandlerTest {
     }
 
     @Test
-    void closesAConnectionThatSendsNoRequest() {
+    void closesAConnectionThatSendsNoCompleteRequest() {
         assertThat(isOpenAfter(29)).isTrue();
+        send("GET /");
         assertThat(isOpenAfter(2)).isFalse();
     }
 
@@ -48,7 +49,7 @@ class PeerHttpHandlerTest {
         routes.put("/db", () -> PeerRoutes.Reply.of(file));
 
         assertThat(isOpenAfter(29)).isTrue();
-        connection.writeInbound(Unpooled.copiedBuffer("GET /db HTTP/1.1\r\n\r\n", StandardCharsets.US_ASCII));
+        send("GET /db HTTP/1.1\r\n\r\n");
         unread.remove().trySuccess(); // the head
         for (int chunk = 0; chunk < 4; chunk++) {
             assertThat(isOpenAfter(29)).isTrue();
@@ -56,6 +57,10 @@ class PeerHttpHandlerTest {
         }
 
         assertThat(isOpenAfter(31)).isFalse();
+    }
+
+    private void send(String text) {
+        connection.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
     }
 
     private boolean isOpenAfter(int seconds) {
