@@ -34,8 +34,7 @@ class SplitBrainCheckTest {
     private static final long N1 = 1;
 
     private final TestPki pki = new TestPki();
-    private final SplitBrainCheck succession =
-            new SplitBrainCheck(pki.context(pki.node(2)));
+    private final SplitBrainCheck succession = new SplitBrainCheck(pki.context(pki.node(2)));
     private final List<AutoCloseable> servers = new ArrayList<>();
 
     @AfterEach
@@ -47,10 +46,8 @@ class SplitBrainCheckTest {
 
     /** Returns the old cluster's peers as n2 knows them, with a server at n1's address that presents {@code shown}. */
     private Peers peers(TestPki of, Credentials shown, @Nullable String adminOfN3) throws IOException {
-        SSLServerSocket server =
-                (SSLServerSocket) of.context(shown)
-                        .getServerSocketFactory()
-                        .createServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        SSLServerSocket server = (SSLServerSocket)
+                of.context(shown).getServerSocketFactory().createServerSocket(0, 5, InetAddress.getLoopbackAddress());
         servers.add(server);
         Thread thread = new Thread(() -> accept(server), "n1");
         thread.setDaemon(true);

@@ -51,8 +51,7 @@ public final class TlsContexts {
     }
 
     /** Returns a trust manager that trusts only {@code cas}. */
-    public static TrustManager trusting(List<X509Certificate> cas)
-            throws IOException, GeneralSecurityException {
+    public static TrustManager trusting(List<X509Certificate> cas) throws IOException, GeneralSecurityException {
         KeyStore store = emptyStore();
         for (X509Certificate ca : cas) {
             store.setCertificateEntry("ca" + store.size(), ca);

@@ -41,7 +41,8 @@ public record CallOrigin(
     }
 
     public static CallOrigin of(Channel channel, @Nullable SslHandler tls) {
-        X509Certificate certificate = tls == null ? null : certificate(tls.engine().getSession());
+        X509Certificate certificate =
+                tls == null ? null : certificate(tls.engine().getSession());
         return new CallOrigin(
                 certificate,
                 Boolean.TRUE.equals(channel.attr(LOCAL).get()),

@@ -17,7 +17,6 @@ public record AdminResponse(int status, String body) {
 
     private static final int CONTINUE = 100;
 
-
     /** Signals that a request was sent but no complete response arrived, so its outcome is unknown. */
     public static final class ResponseLostException extends IOException {
         private static final long serialVersionUID = 1;

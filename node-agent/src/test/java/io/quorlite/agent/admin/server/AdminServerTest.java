@@ -173,9 +173,7 @@ final class AdminServerTest {
     }
 
     private String remote() {
-        AdminClient client = new AdminClient(
-                Endpoint.parse("https://" + port),
-                pki.context(admin));
+        AdminClient client = new AdminClient(Endpoint.parse("https://" + port), pki.context(admin));
         return client.call("GET", "/v1/node", null, LONG);
     }
 

@@ -82,7 +82,9 @@ final class FileReplyTest {
                 .tls();
         clients = List.of(
                 new AdminClient(new Endpoint.Local(directory.resolve("admin.sock")), null),
-                new AdminClient(Endpoint.parse("https://" + port), TlsContexts.create(admin.keyManager(), admin.trustManager())));
+                new AdminClient(
+                        Endpoint.parse("https://" + port),
+                        TlsContexts.create(admin.keyManager(), admin.trustManager())));
     }
 
     @AfterEach

@@ -131,8 +131,7 @@ final class UploadTest {
     }
 
     private AdminClient remote(Credentials who) {
-        return new AdminClient(
-                new Endpoint.Remote(port), pki.context(who));
+        return new AdminClient(new Endpoint.Remote(port), pki.context(who));
     }
 
     private static AdminResponse.Sender sent(byte[] content) {
