@@ -5,7 +5,6 @@ import io.quorlite.agent.host.config.DurationText;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.support.error.AgentException;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * How much key history automatic compaction retains: either a duration or a number of revisions. If both are zero,

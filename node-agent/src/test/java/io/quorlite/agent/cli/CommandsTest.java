@@ -29,11 +29,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -475,6 +477,28 @@ class CommandsTest {
         assertThat(run(Map.of(), "token")).isEqualTo(2);
 
         assertThat(err.toString()).contains("Missing sub-command: one of list, inspect, revoke");
+    }
+
+    @ParameterizedTest
+    @MethodSource("validatedSettingsWithOption")
+    void configSetNamesTheInvalidSettingInsteadOfItsOption(SettingKey key) {
+        assertThat(run(Map.of(), "config", "set", key.path() + "=not valid", "--data-dir", folder.toString()))
+                .isEqualTo(2);
+
+        assertThat(err.toString()).startsWith(key.path()).doesNotContain(key.option());
+    }
+
+    static Stream<SettingKey> validatedSettingsWithOption() {
+        return Stream.of(SettingKey.values())
+                .filter(key -> !key.option().isEmpty() && key != SettingKey.FAILURE_DOMAIN);
+    }
+
+    @Test
+    void optionsBeforeNestedSubcommandSelectTheNode() {
+        assertThat(run(Map.of(), "sql", "--data-dir", folder.toString(), "token", "list"))
+                .isEqualTo(3);
+
+        assertThat(err.toString()).contains("node-agent start --data-dir " + folder);
     }
 
     @Test

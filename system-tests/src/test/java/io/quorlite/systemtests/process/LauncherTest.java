@@ -51,6 +51,23 @@ class LauncherTest {
     }
 
     @Test
+    void secondNameAppearsInHelpHintsAndCompletionButNotInJsonOrPaths() throws Exception {
+        String directory = folder.resolve("node-agent").toString();
+
+        assertThat(quorlite("restore", "--help").out()).contains("Usage: quorlite restore", "  quorlite restore s3://");
+        assertThat(quorlite("completion", "bash").out()).contains("complete -F _complete_quorlite");
+        assertThat(quorlite("status", "--data-dir", directory).err())
+                .contains("Start it with: quorlite start --data-dir " + directory + ";");
+        assertThat(quorlite("status", "--data-dir", directory, "-o", "json").err())
+                .contains("Start it with: node-agent start --data-dir " + directory + ";");
+    }
+
+    private CommandResult quorlite(String... arguments) throws Exception {
+        return RunningCommand.start(Launcher.path().resolveSibling("quorlite"), folder, Map.of(), arguments)
+                .await(60);
+    }
+
+    @Test
     void rejectsTooSmallHeapAndNamesTheMinimum() throws Exception {
         for (String heap : List.of("63m", "32M", "1000", "plenty", "g")) {
             CommandResult command = RunningCommand.start(

@@ -6,7 +6,6 @@ import io.quorlite.agent.admin.routes.BackupScheduleRoute.Change;
 import io.quorlite.agent.admin.routes.BackupScheduleRoute.Schedule;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.backup.BackupSettings;

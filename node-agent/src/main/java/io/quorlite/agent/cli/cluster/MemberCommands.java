@@ -5,7 +5,6 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.support.error.AgentException;

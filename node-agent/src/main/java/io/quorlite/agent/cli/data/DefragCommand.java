@@ -9,7 +9,6 @@ import io.quorlite.agent.admin.routes.DefragRoute.DefragResult;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.host.config.DurationText;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.AgentException;

@@ -9,7 +9,6 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.host.config.DurationText;

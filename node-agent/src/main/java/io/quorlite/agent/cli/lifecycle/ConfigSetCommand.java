@@ -69,7 +69,7 @@ public final class ConfigSetCommand extends AgentCommand {
         if (advertised != null && !advertised.isEmpty()) {
             NodeSetup.requireAdvertisable(SettingKey.ADVERTISE_HOST.path(), advertised.replaceAll("[\\[\\]]", ""));
         }
-        Configuration next = Configuration.load(wanted, Map.of(), file);
+        Configuration next = Configuration.load(Map.of(), Map.of(), file).withAssigned(wanted);
         NodeSettings.of(next, folder.root(), "", "");
         boolean runs = new BackgroundProcess(folder).process().isPresent();
         if (runs && wanted.containsKey(SettingKey.ROLE)) {

@@ -8,10 +8,8 @@ import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.support.error.AgentException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

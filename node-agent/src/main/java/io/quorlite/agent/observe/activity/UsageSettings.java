@@ -4,7 +4,6 @@ import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.etcd.internal.usage.RequestUsage;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * The settings of the usage counters and the slow request log.

@@ -15,7 +15,6 @@ import io.quorlite.agent.admin.server.HandlerThreads;
 import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.data.backup.BackupState;
 import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;

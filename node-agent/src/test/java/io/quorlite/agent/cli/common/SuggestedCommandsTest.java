@@ -2,11 +2,26 @@ package io.quorlite.agent.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SuggestedCommandsTest {
+    private static final String NAME = "node.agent.name";
+
+    @AfterEach
+    void clearTypedName() {
+        System.clearProperty(NAME);
+    }
+
     @Test
     void addsDataDirectoryToCommandAtStartOfText() {
         assertThat(named("node-agent status")).isEqualTo("node-agent status --data-dir /d");
@@ -36,6 +51,67 @@ class SuggestedCommandsTest {
         String text = "On each node: node-agent config set storage.sqlQuotaBytes=SIZE";
 
         assertThat(named(text)).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sql token list", "events clean", "kv list", "monitoring export"})
+    void addsOptionsAfterTheSubcommand(String command) {
+        assertThat(named("See: node-agent " + command)).isEqualTo("See: node-agent " + command + " --data-dir /d");
+    }
+
+    @Test
+    void addsEndpointToCommandThatHasOnlyTheUsersDataDirectory() {
+        GlobalOptions options = new GlobalOptions();
+        options.dataDirectory = Path.of("/var/lib/node-agent");
+        options.endpoint = "https://n2:2382";
+        String text = "node-agent sql shop" + options.dataDirOption() + "; node-agent status --data-dir /other";
+
+        assertThat(SuggestedCommands.withNodeOptions(text, options, false))
+                .isEqualTo("node-agent sql --endpoint https://n2:2382 shop --data-dir /var/lib/node-agent;"
+                        + " node-agent status --data-dir /other");
+    }
+
+    @Test
+    void usesTypedNameForEveryHostButNotForTheAccount() {
+        System.setProperty(NAME, "quorlite");
+
+        assertThat(named("sudo -u node-agent node-agent start; " + Suggestion.on("n2", "stop")))
+                .isEqualTo("sudo -u node-agent quorlite start --data-dir /d; [on n2] quorlite stop");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cannot read /srv/node-agent status",
+                "the prefix my-node-agent backup is full",
+                "the key node-agent status/a",
+                "so node-agent cannot start it"
+            })
+    void leavesPathsKeysAndProseUnchanged(String text) {
+        System.setProperty(NAME, "quorlite");
+
+        assertThat(named(text)).isEqualTo(text);
+    }
+
+    @Test
+    void leavesQuotedArgumentUnchanged() {
+        System.setProperty(NAME, "quorlite");
+        GlobalOptions options = new GlobalOptions();
+        options.arguments = List.of("kv", "get", "node-agent status");
+
+        assertThat(SuggestedCommands.withNodeOptions("no key 'node-agent status'; see: node-agent kv list", options, false))
+                .isEqualTo("no key 'node-agent status'; see: quorlite kv list");
+    }
+
+    @Test
+    void leavesSqlErrorUnchanged() {
+        System.setProperty(NAME, "quorlite");
+        StringWriter err = new StringWriter();
+        AgentException failure = new AgentException(ExitCode.USAGE, "SQL", "no such table: node-agent status", "");
+
+        ErrorReporter.report(failure, new GlobalOptions(), false, new PrintWriter(err));
+
+        assertThat(err).hasToString("no such table: node-agent status\n");
     }
 
     private static String named(String text) {
