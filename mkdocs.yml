@@ -28,7 +28,9 @@ theme:
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
 
-plugins: [search]
+plugins:
+  - search:
+      separator: '[\s\-.,:;=/()"`]+' # also finds quotaBytes in storage.quotaBytes
 
 markdown_extensions:
   - pymdownx.escapeall
