@@ -45,6 +45,13 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.sql..", "org.sqlite..", "io.quorlite.sofajraft.."));
 
+    /** The node agent ships without {@code proto-google-common-protos}, which gRPC's {@code StatusProto} needs too. */
+    @ArchTest
+    static final ArchRule doesNotUseGooglesCommonProtos = noClasses()
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("com.google.api..", "com.google.rpc..", "com.google.type..")
+                    .or(nameMatching("io\\.grpc\\.protobuf\\.StatusProto")));
+
     /** The port also serves SQL sessions, so the server must not depend on etcd's services. */
     @ArchTest
     static final ArchRule theServerDoesNotDependOnEtcd = noClasses()
