@@ -1,6 +1,10 @@
 package io.quorlite.internal.support;
 
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Creates named daemon threads, so that an embedded member never keeps the application's JVM alive. */
@@ -30,5 +34,16 @@ public final class DaemonThreads {
     public static ThreadFactory numbered(String prefix) {
         AtomicInteger count = new AtomicInteger();
         return task -> create(prefix + count.incrementAndGet(), task);
+    }
+
+    /**
+     * Returns a pool that rejects a task if all of its threads are busy and {@code waitingMax} tasks are queued. Its
+     * threads start on demand, and exit after {@code idle} without a task.
+     */
+    public static ThreadPoolExecutor boundedPool(int threads, int waitingMax, Duration idle, ThreadFactory factory) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(waitingMax), factory);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 }

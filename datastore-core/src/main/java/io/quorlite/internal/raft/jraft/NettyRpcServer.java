@@ -25,10 +25,9 @@ import io.quorlite.sofajraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import io.quorlite.sofajraft.rpc.impl.core.ReadIndexRequestProcessor;
 import io.quorlite.sofajraft.rpc.impl.core.RequestVoteRequestProcessor;
 import io.quorlite.sofajraft.rpc.impl.core.TimeoutNowRequestProcessor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class NettyRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcServer.class);
     private static final int QUEUED_REQUESTS_MAX = 1_024;
-    private static final int IDLE_THREAD_SECONDS = 60;
+    private static final Duration IDLE_THREAD_TIMEOUT = Duration.ofMinutes(1);
     private static final RequestVoteResponse NO_VOTE =
             RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
     private static final RequestVoteResponse PRE_VOTE =
@@ -108,15 +107,7 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     private static ThreadPoolExecutor threads(int count, String name) {
-        ThreadPoolExecutor made = new ThreadPoolExecutor(
-                count,
-                count,
-                IDLE_THREAD_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(QUEUED_REQUESTS_MAX),
-                DaemonThreads.numbered(name));
-        made.allowCoreThreadTimeOut(true);
-        return made;
+        return DaemonThreads.boundedPool(count, QUEUED_REQUESTS_MAX, IDLE_THREAD_TIMEOUT, DaemonThreads.numbered(name));
     }
 
     /**

@@ -5,14 +5,14 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorlite.auth.AuthChange;
 import io.quorlite.etcd.internal.codec.StatusMapper;
+import io.quorlite.internal.support.DaemonThreads;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
@@ -40,12 +40,10 @@ public final class Passwords {
 
     private final int cost;
     private final String dummyHash;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+    private final ThreadPoolExecutor threads = DaemonThreads.boundedPool(
             THREADS_MAX,
-            THREADS_MAX,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUE_SIZE_MAX),
+            QUEUE_SIZE_MAX,
+            Duration.ofSeconds(1),
             new DefaultThreadFactory("etcd-password", true, Thread.MIN_PRIORITY));
 
     /**
@@ -55,7 +53,6 @@ public final class Passwords {
      */
     public Passwords(int cost) {
         this.cost = cost;
-        this.threads.allowCoreThreadTimeOut(true);
         this.dummyHash = "$" + VERSION + "$" + String.format("%02d", cost) + "$" + ".".repeat(53);
     }
 

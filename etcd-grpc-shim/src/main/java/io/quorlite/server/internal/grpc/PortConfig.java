@@ -26,25 +26,4 @@ public record PortConfig(
         int concurrentStreamsMax,
         ClientLimits clients,
         Set<String> pageOrigins,
-        Supplier<CompletableFuture<String>> hostMetrics) {
-
-    /** Creates settings without metrics of the host. */
-    public PortConfig(
-            List<ClientListener> listeners,
-            KeepAlive keepAlive,
-            Duration electionTimeout,
-            int messageBytesMax,
-            int concurrentStreamsMax,
-            ClientLimits clients,
-            Set<String> pageOrigins) {
-        this(
-                listeners,
-                keepAlive,
-                electionTimeout,
-                messageBytesMax,
-                concurrentStreamsMax,
-                clients,
-                pageOrigins,
-                () -> CompletableFuture.completedFuture(""));
-    }
-}
+        Supplier<CompletableFuture<String>> hostMetrics) {}

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -71,7 +72,8 @@ class ClientProtocolErrorsTest {
                 1 << 20,
                 100,
                 new ClientLimits(100, 100, 1 << 20, 1 << 20),
-                Set.of());
+                Set.of(),
+                () -> CompletableFuture.completedFuture(""));
         ReplicationStatus status = new ReplicationStatus(1, ReplicationStatus.Role.FOLLOWER, 1, 2, 1, 1);
         ReplicationView replication = new ReplicationView(() -> status, () -> status);
         return GrpcServer.start(config, replication, new ResponseMemoryLimiter(1 << 20), new CallCounts(), List.of());

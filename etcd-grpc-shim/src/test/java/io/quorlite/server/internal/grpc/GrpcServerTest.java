@@ -120,7 +120,8 @@ class GrpcServerTest {
                 1 << 20,
                 100,
                 new ClientLimits(100, STREAMS_MAX, 1 << 20, 1 << 20),
-                Set.of());
+                Set.of(),
+                () -> CompletableFuture.completedFuture(""));
         ReplicationStatus status = new ReplicationStatus(1, ReplicationStatus.Role.FOLLOWER, 1, 2, 1, 1);
         ReplicationView replication = new ReplicationView(() -> status, () -> status);
         return GrpcServer.start(

@@ -63,15 +63,24 @@ final class ChangesPage implements WatchSink {
         } else if (message instanceof WatchMessage.Progress progress) {
             endBefore(Math.max(next, progress.revision() + 1));
         } else if (message instanceof WatchMessage.Compacted compacted) {
-            fail(new AgentException(
-                    ExitCode.USAGE,
-                    "COMPACTED",
-                    "Revision " + next + " has been compacted; changes are available after revision "
-                            + compacted.compactRevision() + ".",
-                    ""));
+            fail(error(compacted, next));
         } else if (message instanceof WatchMessage.Rejected rejected) {
-            fail(new AgentException(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), ""));
+            fail(error(rejected));
         }
+    }
+
+    /** Returns the admin API's error for a watch that needs the compacted revision {@code next}. */
+    static AgentException error(WatchMessage.Compacted compacted, long next) {
+        return new AgentException(
+                ExitCode.USAGE,
+                "COMPACTED",
+                "Revision " + next + " has been compacted; changes are available after revision "
+                        + compacted.compactRevision() + ".",
+                "");
+    }
+
+    static AgentException error(WatchMessage.Rejected rejected) {
+        return new AgentException(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), "");
     }
 
     /**

@@ -2,8 +2,6 @@ package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.server.AdminReply;
 import io.quorlite.agent.admin.server.AdminRequest;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.mvcc.KeyValue;
@@ -79,14 +77,9 @@ final class KeyEvents {
                 next = Math.max(next, progress.revision() + 1);
                 end();
             } else if (message instanceof WatchMessage.Compacted compacted) {
-                fail(new AgentException(
-                        ExitCode.USAGE,
-                        "COMPACTED",
-                        "Revision " + next + " has been compacted; changes are available after revision "
-                                + compacted.compactRevision() + ".",
-                        ""));
+                fail(ChangesPage.error(compacted, next));
             } else if (message instanceof WatchMessage.Rejected rejected) {
-                fail(new AgentException(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), ""));
+                fail(ChangesPage.error(rejected));
             }
         }
 

@@ -2,8 +2,9 @@ package io.quorlite.agent.admin.server;
 
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorlite.agent.admin.server.AdminCaller.Access;
+import io.quorlite.internal.support.DaemonThreads;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -24,15 +25,8 @@ public final class HandlerThreads implements AutoCloseable {
             pool("admin-anyone", UNAUTHENTICATED_THREADS, UNAUTHENTICATED_WAITING_MAX);
 
     private static ThreadPoolExecutor pool(String name, int threads, int waitingMax) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                30,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(waitingMax),
-                new DefaultThreadFactory(name, true));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return DaemonThreads.boundedPool(
+                threads, waitingMax, Duration.ofSeconds(30), new DefaultThreadFactory(name, true));
     }
 
     Executor of(Access access) {

@@ -8,10 +8,9 @@ import io.quorlite.internal.raft.transport.PeerPort;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.PeerAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +26,8 @@ public final class EtcdPeerPort implements PeerPort {
     private final boolean checksClientAddress;
     private final PeerRoutes routes = new PeerRoutes();
     private final AtomicInteger httpConnections = new AtomicInteger();
-    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(HTTP_CONNECTIONS_MAX),
-            DaemonThreads.named("peer-http"));
+    private final ThreadPoolExecutor executor = DaemonThreads.boundedPool(
+            THREADS, HTTP_CONNECTIONS_MAX, Duration.ofSeconds(10), DaemonThreads.named("peer-http"));
     private volatile boolean announced;
 
     /**
@@ -46,7 +40,6 @@ public final class EtcdPeerPort implements PeerPort {
         this.addresses = List.copyOf(addresses);
         this.tls = tls;
         this.checksClientAddress = checksClientAddress;
-        executor.allowCoreThreadTimeOut(true);
     }
 
     public PeerRoutes routes() {
