@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.cli.output.ErrorJson;
+import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.host.config.EtcdSettings;
 import io.quorlite.agent.host.config.Spelling;
@@ -101,8 +101,7 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
             hint = EtcdSettings.counterpart(word).orElse(hint);
         }
         if (asksForJson(arguments)) {
-            parser.getErr()
-                    .println(ErrorJson.of(new AgentException(ExitCode.USAGE, ExitCode.USAGE.name(), message, hint)));
+            Output.error(parser.getErr(), new AgentException(ExitCode.USAGE, ExitCode.USAGE.name(), message, hint));
         } else {
             parser.getErr().println(message);
             if (hint.isEmpty()) {

@@ -6,16 +6,17 @@ import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.host.config.Version;
 import io.quorlite.agent.support.error.ExitCode;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 @Command(name = "version")
 final class VersionCommand extends AgentCommand {
+    record Result(String nodeAgent, String etcd) {}
+
     @Override
     public ExitCode execute() {
         String etcd = io.quorlite.etcd.EtcdServerConfig.DEFAULT_VERSION;
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "Version", Map.of("nodeAgent", Version.current(), "etcd", etcd));
+            Output.machine(out(), global.output, "Version", new Result(Version.current(), etcd));
         } else if (global.output == OutputForm.QUIET) {
             out().println(Version.current());
         } else {

@@ -120,28 +120,14 @@ class SplitBrainCheckTest {
 
     private static NodeStatus following(String leaderId) {
         return new NodeStatus(
-                "node-agent/v1",
-                "NodeStatus",
-                LeafIdentity.hex(TestPki.CLUSTER),
-                LeafIdentity.hex(3),
-                "n3",
-                "1",
-                1,
-                "follower",
-                true,
-                leaderId,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
+                new NodeStatus.Identity(LeafIdentity.hex(TestPki.CLUSTER), LeafIdentity.hex(3), "n3", "1", 1),
+                new NodeStatus.Raft("follower", true, leaderId, 1),
+                new NodeStatus.Position(1, 1, 1, 1, 1),
+                new NodeStatus.Size(1, 1, 1),
                 List.of(),
                 null,
                 new NodeStatus.Addresses(List.of(), "", null),
-                List.of());
+                List.of(),
+                new NodeStatus.Resources(null, null, null, null, null, null));
     }
 }

@@ -1,120 +1,114 @@
 package io.quorlite.agent.admin.api;
 
+import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.observe.activity.Fsyncs;
+import io.quorlite.agent.support.http.Inlined;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.replication.Impairment;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's own status; the response to {@code GET /v1/node}.
+ * A node's own status; the response to {@code GET /v1/node}. On the wire, the {@link Inlined} groups are one flat object.
  *
- * @param part the Raft role: leader, follower, candidate, learner or stopped
- * @param ready whether a linearizable read succeeded while this status was collected
  * @param certNotAfter the expiry time of the node's certificate in RFC 3339, or null if it has none
  * @param addresses the addresses that the node serves on
  * @param progress the replication progress of the other members; empty except on the leader
- * @param disk the node's disk space; null if the node runs a version that does not report it
- * @param databases the node's SQL databases, or null if there are none
- * @param sqlRoom the SQL storage quota and its usage, or null if there is no quota
- * @param indexMemory the heap usage of the in-memory key index; null if the node runs a release before 0.3
- * @param fsyncs the recent fsyncs of the Raft log; null if the node is starting or runs a release before 0.3
- * @param impairments the partial failures that the node observes; null if there are none, or if the node runs a release
- *     before 0.4
  */
 public record NodeStatus(
-        String apiVersion,
-        String kind,
-        String clusterId,
-        String id,
-        String name,
-        String version,
-        long pid,
-        String part,
-        boolean ready,
-        @Nullable String leaderId,
-        long term,
-        long revision,
-        long compactRevision,
-        long commitIndex,
-        long appliedIndex,
-        long lastIndex,
-        long dbSizeBytes,
-        long dbSizeInUseBytes,
-        long quotaBytes,
+        Identity identity,
+        Raft raft,
+        Position position,
+        Size size,
         List<String> alarms,
         @Nullable String certNotAfter,
         Addresses addresses,
         List<Progress> progress,
-        @Nullable Disk disk,
-        @Nullable List<DatabaseStatus> databases,
-        @Nullable SqlQuotaUsage sqlRoom,
-        @Nullable IndexMemory indexMemory,
-        @Nullable Fsyncs fsyncs,
-        @Nullable List<Impaired> impairments) {
+        Resources resources) {
     public static final String KIND = "NodeStatus";
 
-    /** Creates a status without information on disk space, SQL databases, the key index or fsyncs. */
-    public NodeStatus(
-            String apiVersion,
-            String kind,
-            String clusterId,
-            String id,
-            String name,
-            String version,
-            long pid,
-            String part,
-            boolean ready,
-            @Nullable String leaderId,
-            long term,
-            long revision,
-            long compactRevision,
-            long commitIndex,
-            long appliedIndex,
-            long lastIndex,
-            long dbSizeBytes,
-            long dbSizeInUseBytes,
-            long quotaBytes,
-            List<String> alarms,
-            @Nullable String certNotAfter,
-            Addresses addresses,
-            List<Progress> progress) {
-        this(
-                apiVersion,
-                kind,
-                clusterId,
-                id,
-                name,
-                version,
-                pid,
-                part,
-                ready,
-                leaderId,
-                term,
-                revision,
-                compactRevision,
-                commitIndex,
-                appliedIndex,
-                lastIndex,
-                dbSizeBytes,
-                dbSizeInUseBytes,
-                quotaBytes,
-                alarms,
-                certNotAfter,
-                addresses,
-                progress,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
+    /** The status's format, and the cluster, member and process that it describes. */
+    public record Identity(
+            String apiVersion, String kind, String clusterId, String id, String name, String version, long pid)
+            implements Inlined {
+        public Identity(String clusterId, String id, String name, String version, long pid) {
+            this(Configuration.API_VERSION, KIND, clusterId, id, name, version, pid);
+        }
+    }
+
+    /**
+     * The node's Raft status.
+     *
+     * @param part the Raft role: leader, follower, candidate, learner or stopped
+     * @param ready whether a linearizable read succeeded while this status was collected
+     * @param leaderId null if the node knows no leader
+     */
+    public record Raft(String part, boolean ready, @Nullable String leaderId, long term) implements Inlined {}
+
+    /** The revisions of the key-value store and the indexes of the Raft log. */
+    public record Position(long revision, long compactRevision, long commitIndex, long appliedIndex, long lastIndex)
+            implements Inlined {}
+
+    /** The size and the quota of the key-value database. */
+    public record Size(long dbSizeBytes, long dbSizeInUseBytes, long quotaBytes) implements Inlined {}
+
+    /**
+     * The state of the node's disk, SQL databases, heap and links.
+     *
+     * @param disk the node's disk space; null if the node runs a version that does not report it
+     * @param databases the node's SQL databases, or null if there are none
+     * @param sqlRoom the SQL storage quota and its usage, or null if there is no quota
+     * @param indexMemory the heap usage of the in-memory key index; null if the node runs a release before 0.3
+     * @param fsyncs the recent fsyncs of the Raft log; null if the node is starting or runs a release before 0.3
+     * @param impairments the partial failures that the node observes; null if there are none, or if the node runs a release
+     *     before 0.4
+     */
+    public record Resources(
+            @Nullable Disk disk,
+            @Nullable List<DatabaseStatus> databases,
+            @Nullable SqlQuotaUsage sqlRoom,
+            @Nullable IndexMemory indexMemory,
+            @Nullable Fsyncs fsyncs,
+            @Nullable List<Impaired> impairments)
+            implements Inlined {}
+
+    public String clusterId() {
+        return identity.clusterId();
+    }
+
+    public String id() {
+        return identity.id();
+    }
+
+    public String name() {
+        return identity.name();
+    }
+
+    public boolean ready() {
+        return raft.ready();
+    }
+
+    public @Nullable String leaderId() {
+        return raft.leaderId();
+    }
+
+    public boolean leads() {
+        return raft.part().equals("leader");
+    }
+
+    public long revision() {
+        return position.revision();
+    }
+
+    public List<DatabaseStatus> databasesOrNone() {
+        return Objects.requireNonNullElse(resources.databases(), List.of());
     }
 
     public List<Impaired> impairmentsOrNone() {
-        return impairments == null ? List.of() : impairments;
+        return Objects.requireNonNullElse(resources.impairments(), List.of());
     }
 
     /**
@@ -136,10 +130,6 @@ public record NodeStatus(
         public boolean is(Impairment.Kind wanted) {
             return kind.equalsIgnoreCase(wanted.name());
         }
-    }
-
-    public List<DatabaseStatus> databasesOrNone() {
-        return databases == null ? List.of() : databases;
     }
 
     /**
@@ -173,8 +163,4 @@ public record NodeStatus(
      */
     public record Progress(
             String id, long matchIndex, @Nullable Long silentMillis, boolean copying) {}
-
-    public boolean leads() {
-        return part.equals("leader");
-    }
 }

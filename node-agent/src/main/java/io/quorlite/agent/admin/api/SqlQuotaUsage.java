@@ -23,7 +23,7 @@ public record SqlQuotaUsage(long usedBytes, long quotaBytes) {
     public static List<Warning> withWarnings(
             List<Warning> warnings, NodeStatus leader, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
-        SqlQuotaUsage usage = leader.sqlRoom();
+        SqlQuotaUsage usage = leader.resources().sqlRoom();
         if (usage != null && usage.usedBytes >= WARNING_FRACTION * usage.quotaBytes) {
             all.add(new Warning(
                     "W-SQL-QUOTA",
@@ -48,7 +48,7 @@ public record SqlQuotaUsage(long usedBytes, long quotaBytes) {
     }
 
     private static long quota(NodeStatus member) {
-        SqlQuotaUsage usage = member.sqlRoom();
+        SqlQuotaUsage usage = member.resources().sqlRoom();
         return usage == null ? 0 : usage.quotaBytes;
     }
 

@@ -1,5 +1,7 @@
 package io.quorlite.agent.admin.routes;
 
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.api.SettingList;
 import io.quorlite.agent.admin.server.AdminCaller.Access;
 import io.quorlite.agent.admin.server.AdminReply;
 import io.quorlite.agent.admin.server.AdminRequest;
@@ -15,8 +17,6 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.ProbeReply;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +80,7 @@ public final class AdminRoutes {
                         "GET",
                         "/v1/members",
                         Access.READ,
-                        request -> Map.of("members", status.cluster().members()))
+                        request -> new MemberList(status.cluster().members()))
                 .add(
                         "GET",
                         "/v1/alarms",
@@ -158,20 +158,20 @@ public final class AdminRoutes {
                         + "If the node runs as the etcd command, its launcher issues the certificates; add members with etcdctl member add.");
     }
 
+    public record MemberList(List<MemberStatus> members) {}
+
+    public record Reloaded(List<RunningConfiguration.Change> changes) {}
+
+    public record Compaction(long revision, long headerRevision) {}
+
     private Object config() {
-        List<Map<String, String>> settings = new ArrayList<>();
-        configuration.settings().forEach((key, setting) -> {
-            Map<String, String> shown = new LinkedHashMap<>();
-            shown.put("key", key.path());
-            shown.put("value", setting.text());
-            shown.put("origin", setting.origin());
-            settings.add(shown);
-        });
-        return Map.of("settings", settings);
+        return new SettingList(configuration.settings().entrySet().stream()
+                .map(setting -> SettingList.Entry.of(setting.getKey(), setting.getValue()))
+                .toList());
     }
 
     private Object reload() {
-        return Map.of("changes", configuration.reload());
+        return new Reloaded(configuration.reload());
     }
 
     /**
@@ -181,7 +181,7 @@ public final class AdminRoutes {
     private Object compact() throws Exception {
         long revision = node.store().checkLinearizable().get(PROBE_SECONDS, TimeUnit.SECONDS);
         long compacted = node.store().compact(revision, true).get(60, TimeUnit.SECONDS);
-        return Map.of("revision", revision, "headerRevision", compacted);
+        return new Compaction(revision, compacted);
     }
 
     private Object stop() {

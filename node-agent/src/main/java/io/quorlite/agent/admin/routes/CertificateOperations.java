@@ -21,10 +21,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -102,7 +100,20 @@ public final class CertificateOperations {
      *
      * @param keepOldSeconds the minimum time for which the old CA stays trusted; null for one hour
      */
-    record RotationRequest(@Nullable Long keepOldSeconds) {}
+    public record RotationRequest(@Nullable Long keepOldSeconds) {}
+
+    record Renewal(String renewed) {}
+
+    /**
+     * The response to a revocation.
+     *
+     * @param member true if the certificates belong to a current member, otherwise null
+     * @param serial the serial number if only one certificate was revoked, otherwise null
+     */
+    public record Revocation(
+            String revoked,
+            @Nullable Boolean member,
+            @Nullable String serial) {}
 
     /**
      * A trusted CA.
@@ -224,7 +235,7 @@ public final class CertificateOperations {
 
     Object renew() throws Exception {
         security.renewNow();
-        return Map.of("renewed", node.name());
+        return new Renewal(node.name());
     }
 
     /**
@@ -259,7 +270,7 @@ public final class CertificateOperations {
             if (!done) {
                 throw e;
             }
-            return revokedMember(name);
+            return new Revocation(name, true, null);
         }
     }
 
@@ -277,14 +288,7 @@ public final class CertificateOperations {
             return leader.transferAndForward(request);
         }
         commitAll(() -> revocations.pendingRevocations(Set.of(member.id()), BY_OPERATOR));
-        return revokedMember(name);
-    }
-
-    private static Object revokedMember(String name) {
-        Map<String, Object> revoked = new LinkedHashMap<>();
-        revoked.put("revoked", name);
-        revoked.put("member", true);
-        return revoked;
+        return new Revocation(name, true, null);
     }
 
     private Object revokeHolder(String name) throws Exception {
@@ -302,7 +306,7 @@ public final class CertificateOperations {
         }
         commitAll(() -> former.isEmpty() ? List.of() : revocations.pendingRevocations(former, BY_OPERATOR));
         commitAll(() -> revocations.ofHolder(name, BY_OPERATOR));
-        return Map.of("revoked", name);
+        return new Revocation(name, null, null);
     }
 
     /** Revokes the one certificate whose serial number starts with {@code prefix}. */
@@ -327,7 +331,7 @@ public final class CertificateOperations {
                             + ", which can only be revoked as a whole, by its name.");
         }
         commitAll(() -> revocations.ofCertificate(certificate, BY_OPERATOR));
-        return Map.of("revoked", certificate.name(), "serial", certificate.serial());
+        return new Revocation(certificate.name(), null, certificate.serial());
     }
 
     private AgentException unknownHolder(String name) {

@@ -2,6 +2,7 @@ package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.api.CreateTokenRequest;
 import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.admin.api.TokenList;
 import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.admin.server.AdminCaller;
 import io.quorlite.agent.admin.server.AdminRequest;
@@ -20,10 +21,8 @@ import io.quorlite.roles.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -116,11 +115,8 @@ final class JoinOperations {
     }
 
     Object tokens() {
-        return Map.of(
-                "tokens",
-                admissions.tokens().all().stream()
-                        .map(JoinOperations::displayFields)
-                        .toList());
+        return new TokenList(
+                admissions.tokens().all().stream().map(JoinOperations::shown).toList());
     }
 
     Object revokeToken(AdminRequest request) {
@@ -131,30 +127,24 @@ final class JoinOperations {
             throw new AgentException(
                     ExitCode.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
         }
-        return displayFields(admissions.tokens().revoke(id));
+        return shown(admissions.tokens().revoke(id));
     }
 
-    /** Returns a token's fields for display, without the hash of its secret. */
-    private static Map<String, Object> displayFields(TokenRecord token) {
+    private static TokenList.Token shown(TokenRecord token) {
         Instant now = Instant.now();
-        Map<String, Object> shown = new LinkedHashMap<>();
-        shown.put("id", token.id());
-        shown.put("role", token.role() == null ? "auto" : token.role().name().toLowerCase(Locale.ROOT));
-        if (token.name() != null) {
-            shown.put("name", token.name());
-        }
-        shown.put("description", token.description());
-        shown.put("createdBy", token.createdBy());
-        shown.put("createdAt", Instant.ofEpochSecond(token.createdAt()).toString());
-        shown.put("expires", Instant.ofEpochSecond(token.notAfter()).toString());
-        shown.put("uses", token.uses().size());
-        shown.put("maxUses", token.maxUses());
-        shown.put("usedBy", token.uses().stream().map(TokenRecord.Use::name).toList());
-        shown.put(
-                "state",
+        return new TokenList.Token(
+                token.id(),
+                token.role() == null ? "auto" : token.role().name().toLowerCase(Locale.ROOT),
+                token.name(),
+                token.description(),
+                token.createdBy(),
+                Instant.ofEpochSecond(token.createdAt()).toString(),
+                Instant.ofEpochSecond(token.notAfter()).toString(),
+                token.uses().size(),
+                token.maxUses(),
+                token.uses().stream().map(TokenRecord.Use::name).toList(),
                 token.isRevoked()
                         ? "revoked"
                         : token.isExpired(now) ? "expired" : token.isUsable(now) ? "valid" : "used");
-        return shown;
     }
 }

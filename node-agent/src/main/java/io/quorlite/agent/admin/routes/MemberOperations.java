@@ -22,10 +22,8 @@ import io.quorlite.replication.Member;
 import io.quorlite.roles.QuorumGuard;
 import io.quorlite.roles.Role;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The admin operations on members, which reach the leader through {@link MemberOrders}. An operation that would endanger the quorum is refused, and
  * the error names a safe alternative. The methods block.
  */
-final class MemberOperations {
+public final class MemberOperations {
     /**
      * How long a node that forwarded a member removal, and got no response, waits for the removal to appear in its own
      * member list.
@@ -66,14 +64,19 @@ final class MemberOperations {
      * @param role {@code voter}, {@code standby} (a learner that is preferred for promotion), {@code spare} (any other
      *     learner), or {@code auto} to let the leader assign the role
      */
-    record RoleRequest(String role) {}
+    public record RoleRequest(String role) {}
 
-    record MoveLeaderRequest(@Nullable String to) {}
+    public record MoveLeaderRequest(@Nullable String to) {}
 
     /** @param domain the failure domain in which the leader should be; empty for any */
-    record LeaderDomain(@Nullable String domain) {}
+    public record LeaderDomain(@Nullable String domain) {}
 
-    record WeightRequest(int weight) {}
+    public record WeightRequest(int weight) {}
+
+    /** The response to a change of one member, such as a removal, a role change or a drain. */
+    public record MemberResult(String id, String name, String state) {}
+
+    public record LeaderResult(String from, String leader) {}
 
     // ---- removal
 
@@ -164,7 +167,7 @@ final class MemberOperations {
         DatastoreWaits.await(
                 "the pending join of " + joining.name() + " to be cancelled",
                 () -> !joiningNodes.isJoining(joining.id()));
-        return result(joining.memberId(), joining.name(), "removed");
+        return new MemberResult(joining.memberId(), joining.name(), "removed");
     }
 
     // ---- roles
@@ -288,7 +291,7 @@ final class MemberOperations {
         }
         long from = leaderId();
         if (target != null && target.id() == from) {
-            return moved(target.name(), target.name());
+            return new LeaderResult(target.name(), target.name());
         }
         if (store.members().stream().filter(member -> !member.learner()).count() < 2) {
             throw new AgentException(
@@ -304,7 +307,7 @@ final class MemberOperations {
             leader.set(leaderId());
             return leader.get() != 0 && leader.get() != from;
         });
-        return moved(name(from), name(leader.get()));
+        return new LeaderResult(name(from), name(leader.get()));
     }
 
     /** Sets the leader domain. Does not wait for the transfer, which follows after a voter in that domain has been healthy for a while. */
@@ -329,13 +332,6 @@ final class MemberOperations {
         }
         DatastoreWaits.awaitResult(node.members().setLeaderDomain(domain), "setting the leader domain");
         return new LeaderDomain(domain);
-    }
-
-    private static Map<String, Object> moved(String from, String to) {
-        Map<String, Object> moved = new LinkedHashMap<>();
-        moved.put("from", from);
-        moved.put("leader", to);
-        return moved;
     }
 
     // ---- helpers
@@ -389,15 +385,7 @@ final class MemberOperations {
                 .orElse(null);
     }
 
-    private static Map<String, Object> result(Member target, String state) {
-        return result(NodeRecord.hex(target.id()), target.name(), state);
-    }
-
-    private static Map<String, Object> result(String id, String name, String state) {
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("id", id);
-        result.put("name", name);
-        result.put("state", state);
-        return result;
+    private static MemberResult result(Member target, String state) {
+        return new MemberResult(NodeRecord.hex(target.id()), target.name(), state);
     }
 }

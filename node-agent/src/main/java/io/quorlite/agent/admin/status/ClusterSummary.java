@@ -140,10 +140,10 @@ final class ClusterSummary {
                 tolerance,
                 quorum,
                 leaderName(local, leader, known),
-                leader == null ? local.term() : leader.term(),
+                leader == null ? local.raft().term() : leader.raft().term(),
                 leader == null ? local.revision() : leader.revision(),
-                leader == null ? local.dbSizeBytes() : leader.dbSizeBytes(),
-                local.quotaBytes(),
+                leader == null ? local.size().dbSizeBytes() : leader.size().dbSizeBytes(),
+                local.size().quotaBytes(),
                 members,
                 alarms,
                 SqlQuotaUsage.withWarnings(
@@ -173,7 +173,7 @@ final class ClusterSummary {
                         caValidity.notYetValidMessage(now)),
                 DatabaseSummary.of(statuses, known.size()),
                 null,
-                (leader == null ? local : leader).sqlRoom(),
+                (leader == null ? local : leader).resources().sqlRoom(),
                 null);
     }
 
@@ -213,7 +213,8 @@ final class ClusterSummary {
     }
 
     private static boolean isFarBehind(NodeStatus status) {
-        return !status.ready() && status.commitIndex() - status.appliedIndex() > APPLY_LAG_MAX;
+        return !status.ready()
+                && status.position().commitIndex() - status.position().appliedIndex() > APPLY_LAG_MAX;
     }
 
     /** Returns the status of the self-declared leader with the highest term, or null if there is none. */
@@ -221,7 +222,9 @@ final class ClusterSummary {
         NodeStatus leader = null;
         for (MemberResponse response : responses.values()) {
             NodeStatus status = response.status();
-            if (status != null && status.leads() && (leader == null || status.term() > leader.term())) {
+            if (status != null
+                    && status.leads()
+                    && (leader == null || status.raft().term() > leader.raft().term())) {
                 leader = status;
             }
         }
@@ -264,10 +267,10 @@ final class ClusterSummary {
                 member.peerAddress().toString(),
                 member.clientUrls(),
                 nodeRecord == null ? null : nodeRecord.admin(),
-                status != null ? status.version() : nodeRecord == null ? null : nodeRecord.version(),
-                status == null ? null : (Long) status.dbSizeBytes(),
-                status == null ? null : (Long) status.dbSizeInUseBytes(),
-                status == null ? null : (Long) status.appliedIndex(),
+                status != null ? status.identity().version() : nodeRecord == null ? null : nodeRecord.version(),
+                status == null ? null : (Long) status.size().dbSizeBytes(),
+                status == null ? null : (Long) status.size().dbSizeInUseBytes(),
+                status == null ? null : (Long) status.position().appliedIndex(),
                 lag(status, progress, leader),
                 status == null ? null : status.certNotAfter(),
                 known.attributes().failureDomain(),
@@ -275,8 +278,8 @@ final class ClusterSummary {
                 known.attributes().draining(),
                 progress != null && progress.copying(),
                 health.message(),
-                status == null ? null : status.disk(),
-                status == null ? null : status.fsyncs(),
+                status == null ? null : status.resources().disk(),
+                status == null ? null : status.resources().fsyncs(),
                 known.rank() == Rank.ORDINARY ? null : known.rank().name().toLowerCase(Locale.ROOT));
     }
 
@@ -286,10 +289,11 @@ final class ClusterSummary {
      */
     private static @Nullable Long lag(
             @Nullable NodeStatus status, NodeStatus.@Nullable Progress progress, @Nullable NodeStatus leader) {
-        long memberIndex = status != null ? status.appliedIndex() : progress != null ? progress.matchIndex() : 0;
+        long memberIndex =
+                status != null ? status.position().appliedIndex() : progress != null ? progress.matchIndex() : 0;
         return leader == null || (status == null && memberIndex == 0)
                 ? null
-                : (Long) Math.max(0, leader.commitIndex() - memberIndex);
+                : (Long) Math.max(0, leader.position().commitIndex() - memberIndex);
     }
 
     private static NodeStatus.@Nullable Progress progress(@Nullable NodeStatus leader, String id) {
@@ -357,8 +361,9 @@ final class ClusterSummary {
             if (isFarBehind(status)) {
                 return new Health(
                         "degraded",
-                        "serves no requests until it has applied " + (status.commitIndex() - status.appliedIndex())
-                                + " committed entries");
+                        "serves no requests until it has applied "
+                                + (status.position().commitIndex()
+                                        - status.position().appliedIndex()) + " committed entries");
             }
             List<String> needingSnapshot = status.databasesOrNone().stream()
                     .filter(DatabaseStatus::needsCopy)

@@ -19,7 +19,7 @@ final class DiskSpaceWarnings {
 
     /** Returns the message for a member whose disk is full, or null if it is not full. */
     static @Nullable String message(NodeStatus status) {
-        NodeStatus.Disk disk = status.disk();
+        NodeStatus.Disk disk = status.resources().disk();
         return disk == null || !disk.isFull()
                 ? null
                 : "its disk is full"
@@ -46,14 +46,14 @@ final class DiskSpaceWarnings {
         return status.databasesOrNone().stream()
                         .mapToLong(DatabaseStatus::bytes)
                         .sum()
-                > status.dbSizeBytes();
+                > status.size().dbSizeBytes();
     }
 
     /** Returns {@code warnings}, plus a warning for each member that is low on disk space. */
     static List<Warning> withWarnings(List<Warning> warnings, Collection<MemberResponse> responses) {
         List<Warning> all = new ArrayList<>(warnings);
         for (NodeStatus status : with(responses, NodeStatus.Disk::isScarce)) {
-            NodeStatus.Disk disk = status.disk();
+            NodeStatus.Disk disk = status.resources().disk();
             if (disk != null) {
                 all.add(new Warning(
                         "W-DISK",
@@ -68,7 +68,9 @@ final class DiskSpaceWarnings {
         List<NodeStatus> found = new ArrayList<>();
         for (MemberResponse response : responses) {
             NodeStatus status = response.status();
-            if (status != null && status.disk() != null && wanted.test(status.disk())) {
+            if (status != null
+                    && status.resources().disk() != null
+                    && wanted.test(status.resources().disk())) {
                 found.add(status);
             }
         }

@@ -31,7 +31,7 @@ final class HeapWarnings {
         List<Warning> all = new ArrayList<>(warnings);
         for (NodeStatus member :
                 members.stream().sorted(Comparator.comparing(NodeStatus::name)).toList()) {
-            IndexMemory index = member.indexMemory();
+            IndexMemory index = member.resources().indexMemory();
             if (index != null && index.isNearLimit()) {
                 all.add(new Warning(
                         "W-HEAP",

@@ -59,7 +59,7 @@ final class LeaderWarnings {
         List<Heap> heaps = new ArrayList<>();
         for (MemberResponse response : responses) {
             NodeStatus status = response.status();
-            IndexMemory index = status == null ? null : status.indexMemory();
+            IndexMemory index = status == null ? null : status.resources().indexMemory();
             if (status != null
                     && index != null
                     && members.stream()

@@ -10,7 +10,6 @@ import io.quorlite.agent.cluster.join.AttributeRecords;
 import io.quorlite.agent.cluster.pki.CaRecords;
 import io.quorlite.agent.data.backup.BackupStatus;
 import io.quorlite.agent.data.backup.continuous.ContinuousStatus;
-import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.observe.activity.Fsyncs;
 import io.quorlite.agent.observe.activity.SpaceSurvey;
 import io.quorlite.agent.support.error.AgentException;
@@ -105,38 +104,41 @@ public final class StatusSource implements AutoCloseable {
         List<NodeStatus.Impaired> impairments =
                 node.store().impairments().stream().map(NodeStatus.Impaired::of).toList();
         return new NodeStatus(
-                Configuration.API_VERSION,
-                NodeStatus.KIND,
-                NodeRecord.hex(status.clusterId()),
-                NodeRecord.hex(replication.memberId()),
-                node.name(),
-                node.version(),
-                ProcessHandle.current().pid(),
-                replication.role().name().toLowerCase(Locale.ROOT),
-                isReady(),
-                replication.leaderId() == 0 ? null : NodeRecord.hex(replication.leaderId()),
-                replication.term(),
-                status.revision(),
-                status.compactRevision(),
-                replication.commitIndex(),
-                status.appliedIndex(),
-                replication.lastIndex(),
-                status.databaseBytes(),
-                status.databaseBytesInUse(),
-                node.store().quotaBytes(),
+                new NodeStatus.Identity(
+                        NodeRecord.hex(status.clusterId()),
+                        NodeRecord.hex(replication.memberId()),
+                        node.name(),
+                        node.version(),
+                        ProcessHandle.current().pid()),
+                new NodeStatus.Raft(
+                        replication.role().name().toLowerCase(Locale.ROOT),
+                        isReady(),
+                        replication.leaderId() == 0 ? null : NodeRecord.hex(replication.leaderId()),
+                        replication.term()),
+                new NodeStatus.Position(
+                        status.revision(),
+                        status.compactRevision(),
+                        replication.commitIndex(),
+                        status.appliedIndex(),
+                        replication.lastIndex()),
+                new NodeStatus.Size(
+                        status.databaseBytes(),
+                        status.databaseBytesInUse(),
+                        node.store().quotaBytes()),
                 status.alarms(),
                 certificateEnd == null ? null : certificateEnd.toString(),
                 node.addresses(),
                 progress(),
-                disk(),
-                databases(),
-                sqlQuotaUsage(),
-                node.store().indexMemory(),
-                fsyncs.get(),
-                impairments.isEmpty() ? null : impairments);
+                new NodeStatus.Resources(
+                        disk(),
+                        databases(),
+                        sqlQuotaUsage(),
+                        node.store().indexMemory(),
+                        fsyncs.get(),
+                        impairments.isEmpty() ? null : impairments));
     }
 
-    /** Sets the source of {@link NodeStatus#fsyncs}, which starts later than this object. */
+    /** Sets the source of {@link NodeStatus.Resources#fsyncs}, which starts later than this object. */
     public void reportFsyncs(Supplier<@Nullable Fsyncs> source) {
         fsyncs = source;
     }
@@ -229,7 +231,8 @@ public final class StatusSource implements AutoCloseable {
 
     private List<ClusterStatus.Warning> spaceWarnings(NodeStatus local) {
         List<ClusterStatus.Warning> warnings = new ArrayList<>();
-        space.quotaWarning(node.store().status().databaseBytesInUse(), local.quotaBytes())
+        space.quotaWarning(
+                        node.store().status().databaseBytesInUse(), local.size().quotaBytes())
                 .ifPresent(text -> warnings.add(new ClusterStatus.Warning("W-NEARLY-FULL", text)));
         if (node.store().indexMemory().isNearLimit()) {
             warnings.add(new ClusterStatus.Warning("W-HEAP-PREFIXES", space.indexWarning()));

@@ -7,6 +7,7 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.S3Options;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.BackupCatalog;
 import io.quorlite.agent.data.backup.VerifiedFile;
 import io.quorlite.agent.data.backup.targets.BackupTargets;
@@ -19,10 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -62,9 +61,7 @@ public final class BackupCommand extends GroupCommand {
                 hasCa = decrypted.clusterCa() != null;
             }
             if (global.output.isMachine()) {
-                Map<String, Object> fields = fields(file, verified);
-                fields.put("includesCa", hasCa);
-                Output.machine(out(), global.output, "Backup", fields);
+                Output.machine(out(), global.output, "Backup", BackupJson.Verified.of(file, verified, null, hasCa));
             } else {
                 ProgressLines lines = new ProgressLines(this);
                 lines.done("verified", Sizes.format(verified.bytes()) + ", sha256 " + verified.sha256());
@@ -98,7 +95,8 @@ public final class BackupCommand extends GroupCommand {
         if (backup.isFromEtcd()) {
             return describeForEtcd(backup.revision());
         }
-        return "revision " + backup.revision() + " of cluster " + StatusTable.shortId(hex(backup.clusterId()))
+        return "revision " + backup.revision() + " of cluster "
+                + StatusTable.shortId(LeafIdentity.hex(backup.clusterId()))
                 + ", created on " + backup.member() + " at " + created(backup) + " UTC"
                 + databases(", with ", backup.databases()) + databases(", WITHOUT ", backup.leftOut());
     }
@@ -122,44 +120,5 @@ public final class BackupCommand extends GroupCommand {
 
     static String created(Backup backup) {
         return backup.created().atOffset(ZoneOffset.UTC).format(DISPLAY_FORMAT);
-    }
-
-    static String hex(long id) {
-        return String.format(Locale.ROOT, "%016x", id);
-    }
-
-    /** Returns the description of a verified backup or etcd snapshot as fields for JSON or YAML output. */
-    static Map<String, Object> fields(String location, VerifiedFile file) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        if (file.backup() != null) {
-            fields.putAll(fields(location, file.backup()));
-        } else {
-            fields.put("file", location);
-            fields.put("format", BackupFormat.ETCD.lowerCaseName());
-            fields.put("revision", Long.toString(file.revision()));
-            fields.put("compactRevision", Long.toString(file.compactRevision()));
-        }
-        fields.put("bytes", Long.toString(file.bytes()));
-        fields.put("sha256", file.sha256());
-        return fields;
-    }
-
-    static Map<String, Object> fields(String location, Backup backup) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("file", location);
-        fields.put("format", BackupFormat.QUORLITE.lowerCaseName());
-        fields.put("clusterId", hex(backup.clusterId()));
-        fields.put("clusterName", backup.clusterName());
-        fields.put("member", backup.member());
-        fields.put("revision", Long.toString(backup.revision()));
-        fields.put("compactRevision", Long.toString(backup.compactRevision()));
-        fields.put("hash", Integer.toUnsignedString(backup.hash()));
-        fields.put("version", backup.version());
-        fields.put("created", backup.created().toString());
-        fields.put("databases", backup.databases());
-        if (!backup.leftOut().isEmpty()) {
-            fields.put("databasesLeftOut", backup.leftOut());
-        }
-        return fields;
     }
 }

@@ -46,7 +46,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -249,10 +248,7 @@ final class BackupCreateCommand extends AgentCommand {
                 BackupCommand.describe(verified) + (includeCa ? ", and the cluster's CA" : ""));
         progress.done(step, Sizes.format(bytes) + " in " + location);
         noteOmitted(node, progress);
-        Map<String, Object> fields = BackupCommand.fields(location, verified);
-        fields.put("storedBytes", Long.toString(bytes));
-        fields.put("includesCa", includeCa);
-        progress.result("Backup", fields);
+        progress.result("Backup", BackupJson.Verified.of(location, verified, bytes, includeCa));
         if (global.output == OutputForm.QUIET) {
             out().println(location);
         }
@@ -262,8 +258,9 @@ final class BackupCreateCommand extends AgentCommand {
         if (format != BackupFormat.ETCD) {
             return;
         }
-        List<DatabaseStatus> databases =
-                node.get("/v1/node", NodeStatus.class, timeout(LIMIT)).databases();
+        List<DatabaseStatus> databases = node.get("/v1/node", NodeStatus.class, timeout(LIMIT))
+                .resources()
+                .databases();
         if (databases != null) {
             progress.done(
                     "NOT included",

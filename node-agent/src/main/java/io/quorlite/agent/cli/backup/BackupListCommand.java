@@ -6,6 +6,7 @@ import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.BackupCatalog;
 import io.quorlite.agent.data.backup.BackupCatalog.Entry;
 import io.quorlite.agent.data.backup.BackupSettings;
@@ -23,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -44,6 +44,31 @@ final class BackupListCommand extends AgentCommand {
 
     @Mixin
     final S3Options s3 = new S3Options();
+
+    /** @param continuous null if there is no continuous backup */
+    record Result(List<BackupJson.Listed> backups, @Nullable List<Span> continuous) {}
+
+    record Span(
+            String target,
+            int timeline,
+            String clusterId,
+            boolean encrypted,
+            String earliest,
+            long firstRevision,
+            String latest,
+            long lastRevision) {
+        static Span of(RestorableSpan span) {
+            return new Span(
+                    span.target(),
+                    span.timeline(),
+                    span.clusterId(),
+                    span.encrypted(),
+                    span.earliest().toString(),
+                    span.firstRevision(),
+                    span.latest().toString(),
+                    span.lastRevision());
+        }
+    }
 
     @Override
     public ExitCode execute() throws Exception {
@@ -95,14 +120,9 @@ final class BackupListCommand extends AgentCommand {
 
     private void show(List<Entry> entries, List<RestorableSpan> spans, List<String> searched) {
         if (global.output.isMachine()) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put(
-                    "backups", entries.stream().map(BackupListCommand::fields).toList());
-            if (!spans.isEmpty()) {
-                result.put(
-                        "continuous",
-                        spans.stream().map(BackupListCommand::fields).toList());
-            }
+            Result result = new Result(
+                    entries.stream().map(BackupListCommand::listed).toList(),
+                    spans.isEmpty() ? null : spans.stream().map(Span::of).toList());
             Output.machine(out(), global.output, "Backups", result);
         } else if (global.output == OutputForm.QUIET) {
             entries.forEach(entry -> out().println(entry.location()));
@@ -126,19 +146,6 @@ final class BackupListCommand extends AgentCommand {
                 + RecoveryTime.format(span.latest().toEpochMilli()) + " (revision " + span.lastRevision() + ")";
     }
 
-    private static Map<String, Object> fields(RestorableSpan span) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("target", span.target());
-        fields.put("timeline", span.timeline());
-        fields.put("clusterId", span.clusterId());
-        fields.put("encrypted", span.encrypted());
-        fields.put("earliest", span.earliest().toString());
-        fields.put("firstRevision", Long.toString(span.firstRevision()));
-        fields.put("latest", span.latest().toString());
-        fields.put("lastRevision", Long.toString(span.lastRevision()));
-        return fields;
-    }
-
     private void addRow(TextTable table, Entry entry) {
         String name = location == null ? entry.location() : entry.object().name();
         String size = Sizes.format(entry.object().bytes());
@@ -154,21 +161,20 @@ final class BackupListCommand extends AgentCommand {
                 BackupCommand.created(backup),
                 Long.toString(backup.revision()),
                 size,
-                StatusTable.shortId(BackupCommand.hex(backup.clusterId())),
+                StatusTable.shortId(LeafIdentity.hex(backup.clusterId())),
                 name + (entry.encrypted() ? "  encrypted" : "") + (includesCa(entry) ? ", with the CA" : ""));
     }
 
-    private static Map<String, Object> fields(Entry entry) {
+    private static BackupJson.Listed listed(Entry entry) {
         if (entry.problem() != null) {
-            return Map.of("file", entry.location(), "problem", entry.problem());
+            return new BackupJson.Unusable(entry.location(), entry.problem());
         }
-        Map<String, Object> fields = entry.backup() == null
-                ? new LinkedHashMap<>(Map.of("file", entry.location()))
-                : BackupCommand.fields(entry.location(), entry.backup());
-        fields.put("encrypted", entry.encrypted());
-        fields.put("storedBytes", Long.toString(entry.object().bytes()));
-        fields.put("includesCa", includesCa(entry));
-        return fields;
+        return new BackupJson.Usable(
+                entry.location(),
+                entry.backup() == null ? null : BackupJson.Quorlite.of(entry.backup()),
+                entry.encrypted(),
+                entry.object().bytes(),
+                includesCa(entry));
     }
 
     private static boolean includesCa(Entry entry) {

@@ -74,6 +74,8 @@ final class BackupPruneCommand extends AgentCommand {
 
     private @Nullable Passphrase passphrase;
 
+    record Result(long bytes, boolean dryRun, List<String> files) {}
+
     @Override
     public ExitCode execute() throws Exception {
         if (keep < 1) {
@@ -92,11 +94,7 @@ final class BackupPruneCommand extends AgentCommand {
         long bytes = surplus.stream().mapToLong(entry -> entry.object().bytes()).sum();
         List<String> files = surplus.stream().map(Entry::location).toList();
         if (global.output.isMachine()) {
-            Map<String, Object> result = new TreeMap<>();
-            result.put("dryRun", dryRun);
-            result.put("files", files);
-            result.put("bytes", bytes);
-            Output.machine(out(), global.output, "BackupPruning", result);
+            Output.machine(out(), global.output, "BackupPruning", new Result(bytes, dryRun, files));
         } else {
             files.forEach(file -> out().println(file));
             if (global.output != OutputForm.QUIET) {

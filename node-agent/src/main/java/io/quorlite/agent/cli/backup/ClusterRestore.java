@@ -14,6 +14,7 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.AdminResponse;
+import io.quorlite.agent.support.http.Inlined;
 import io.quorlite.agent.support.http.Json;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
@@ -28,14 +29,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code restore} command's online mode: uploads a backup to a running cluster, whose members all load it without a
@@ -52,6 +52,18 @@ final class ClusterRestore {
     private final String source;
     private final Path file;
     private final ProgressLines progress;
+
+    record Restored(
+            boolean dryRun,
+            long revision,
+            long backupRevision,
+            long replacedRevision,
+            long replacedKeys,
+            List<String> changes)
+            implements Inlined {}
+
+    /** @param keys the number of keys in the backup; null for an etcd snapshot */
+    record Planned(Restored restored, @Nullable Long keys, long bytes, KeyPreview preview) {}
 
     /**
      * Prepares an online restore of one backup file.
@@ -142,36 +154,22 @@ final class ClusterRestore {
         preview.print(progress);
         changes.forEach(progress::say);
         progress.say("Nothing was changed.");
-        Map<String, Object> result = result(true, plan.revision(), plan, backup, changes);
-        if (countable) {
-            result.put("keys", keys);
-        }
-        result.put("bytes", backup.bytes());
-        preview.addTo(result);
-        progress.result("Restoration", result);
+        Restored restored = new Restored(
+                true, plan.revision(), backup.revision(), plan.currentRevision(), plan.currentKeys(), changes);
+        progress.lastStep(
+                "Restoration", new Planned(restored, countable ? (Long) keys : null, backup.bytes(), preview));
     }
 
     private void report(long revision, RestorePlan plan, VerifiedFile backup, List<String> changes) {
         progress.say("The cluster continues at revision " + revision + ".");
         progress.say("Each node saved the previous data as a backup in its data directory: db/before-" + revision
                 + ".db. To undo this restore, restore that file. The last three such backups are kept.");
-        progress.result("Restoration", result(false, revision, plan, backup, changes));
+        progress.lastStep(
+                "Restoration",
+                new Restored(false, revision, backup.revision(), plan.currentRevision(), plan.currentKeys(), changes));
         if (command.global.output == OutputForm.QUIET) {
             command.out().println(revision);
         }
-    }
-
-    private static Map<String, Object> result(
-            boolean dryRun, long revision, RestorePlan plan, VerifiedFile backup, List<String> changes) {
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("type", "result");
-        result.put("dryRun", dryRun);
-        result.put("revision", revision);
-        result.put("backupRevision", backup.revision());
-        result.put("replacedRevision", plan.currentRevision());
-        result.put("replacedKeys", plan.currentKeys());
-        result.put("changes", changes);
-        return result;
     }
 
     /**

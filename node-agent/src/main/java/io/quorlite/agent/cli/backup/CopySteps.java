@@ -14,9 +14,7 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 
 /**
  * The steps that the {@code import} and {@code export} commands share: inspecting, copying and comparing keys, and
@@ -38,6 +36,18 @@ final class CopySteps {
     private final long startNanos = System.nanoTime();
     private long lastUpdateNanos = startNanos;
     private long targetRevision;
+
+    record Planned(boolean dryRun, String source, String target) {}
+
+    record Copied(
+            boolean dryRun,
+            String source,
+            long sourceRevision,
+            String target,
+            long targetRevision,
+            long keys,
+            long bytes,
+            long expired) {}
 
     /**
      * Prepares one import or export.
@@ -97,7 +107,7 @@ final class CopySteps {
     void printDryRun(String kind) {
         lines.say(
                 "Nothing was changed." + (target.hasUnfinishedCopy() ? " An interrupted copy would be resumed." : ""));
-        lines.result(kind, Map.of("type", "result", "dryRun", true, "source", source.name(), "target", target.name()));
+        lines.lastStep(kind, new Planned(true, source.name(), target.name()));
     }
 
     /** Copies all keys from the source to the target, then compares the two. Throws if they differ. */
@@ -240,17 +250,17 @@ final class CopySteps {
     void report(String kind, Contents contents, KeyComparison comparison) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         lines.say(String.format(Locale.ROOT, "Copied %s in %.1f s.", count(comparison.keys(), "key"), seconds));
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("type", "result");
-        result.put("dryRun", false);
-        result.put("source", source.name());
-        result.put("sourceRevision", Long.toString(comparison.revision()));
-        result.put("target", target.name());
-        result.put("targetRevision", Long.toString(targetRevision));
-        result.put("keys", Long.toString(comparison.keys()));
-        result.put("bytes", Long.toString(contents.bytes()));
-        result.put("expired", Long.toString(comparison.expired()));
-        lines.result(kind, result);
+        lines.lastStep(
+                kind,
+                new Copied(
+                        false,
+                        source.name(),
+                        comparison.revision(),
+                        target.name(),
+                        targetRevision,
+                        comparison.keys(),
+                        contents.bytes(),
+                        comparison.expired()));
         if (command.global.output == OutputForm.QUIET) {
             command.out().println(comparison.keys());
         }

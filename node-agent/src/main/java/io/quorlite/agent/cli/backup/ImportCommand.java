@@ -107,7 +107,7 @@ public final class ImportCommand extends AgentCommand {
     }
 
     private void requireHeap(Contents contents) {
-        IndexMemory index = LocalEtcdEndpoint.status(this).indexMemory();
+        IndexMemory index = LocalEtcdEndpoint.status(this).resources().indexMemory();
         if (index != null && contents.indexBytes() >= index.limitBytes()) {
             throw new AgentException(
                     ExitCode.NO_SPACE,

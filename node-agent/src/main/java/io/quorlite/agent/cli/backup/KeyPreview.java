@@ -14,42 +14,38 @@ import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Inlined;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that a restore would create, change and delete, per Kubernetes resource. For a whole restore the comparison
- * is only informative: if it fails, the preview says why, and the restore continues.
+ * is only informative: if it fails, the preview says why, and the restore continues. The components are fields of the JSON result.
+ *
+ * @param keyChanges null if the comparison was skipped or failed
+ * @param keyChangesError null unless the comparison failed
  */
-final class KeyPreview {
-    private static final KeyPreview NONE = new KeyPreview(null, "");
+record KeyPreview(
+        @Nullable ChangeSummary keyChanges, @Nullable String keyChangesError) implements Inlined {
+    private static final KeyPreview NONE = new KeyPreview(null, null);
 
     /** The time after which a comparison that delays a confirmation prompt is abandoned. */
     private static final Duration PROMPT_DELAY_MAX = Duration.ofMinutes(2);
 
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
 
-    private final @Nullable ChangeSummary summary;
-    private final String failure;
-
     private interface CurrentKeys {
         /** Opens the keys that the restore replaces, or returns null if there are none. */
         @Nullable KeyVersions open() throws IOException;
     }
 
-    private KeyPreview(@Nullable ChangeSummary summary, String failure) {
-        this.summary = summary;
-        this.failure = failure;
-    }
-
     static KeyPreview of(ChangeSummary summary) {
-        return new KeyPreview(summary, "");
+        return new KeyPreview(summary, null);
     }
 
     /** Compares a backup with a stopped node's data, if the user will see the result before the restore. Never throws. */
@@ -104,9 +100,10 @@ final class KeyPreview {
     }
 
     void print(ProgressLines progress) {
+        ChangeSummary summary = keyChanges;
         if (summary == null) {
-            if (!failure.isEmpty()) {
-                progress.say("Cannot list the changes to the keys: " + failure);
+            if (keyChangesError != null) {
+                progress.say("Cannot list the changes to the keys: " + keyChangesError);
             }
             return;
         }
@@ -142,14 +139,5 @@ final class KeyPreview {
 
     private static String number(long count) {
         return Long.toString(count);
-    }
-
-    /** Adds the preview to the command's JSON result. */
-    void addTo(Map<String, Object> result) {
-        if (summary != null) {
-            result.put("keyChanges", summary);
-        } else if (!failure.isEmpty()) {
-            result.put("keyChangesError", failure);
-        }
     }
 }

@@ -27,6 +27,7 @@ import io.quorlite.agent.sql.databases.Transfer;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.http.Inlined;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import java.io.IOException;
@@ -35,18 +36,15 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a partial restore: compares, shows the preview, asks, saves the undo file, and writes. */
 final class PartialRestoreSteps {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
-    private static final String KIND = "PartialRestoration";
 
     private final RestoreCommand command;
     private final PartialRestore options;
@@ -54,7 +52,25 @@ final class PartialRestoreSteps {
     private final RestoreTarget target;
     private final ProgressLines progress;
     private final ScratchSpace scratch = ScratchSpace.ofSqlite(System.getenv());
-    private final Map<String, Object> result = new LinkedHashMap<>();
+
+    /**
+     * The result of a partial restore.
+     *
+     * @param backupRevision null with {@code --undo}
+     * @param writes null if nothing was written
+     */
+    record Result(
+            boolean dryRun,
+            @Nullable Long backupRevision,
+            ChangeSummary keyChanges,
+            List<String> warnings,
+            List<DatabaseChange> databases,
+            @Nullable Writes writes) {}
+
+    record DatabaseChange(String action, String name) {}
+
+    /** @param undoFile null with {@code --no-undo} */
+    record Writes(@Nullable String undoFile, KeyWriter.Outcome keyWrites) implements Inlined {}
 
     PartialRestoreSteps(RestoreCommand command, PartialRestore options, String source) {
         this.command = command;
@@ -69,39 +85,45 @@ final class PartialRestoreSteps {
     }
 
     ExitCode run(Path file, boolean dryRun) throws IOException, SQLException, InterruptedException {
-        result.put("type", "result");
-        result.put("dryRun", dryRun);
+
         try (KeyPlan keys = new KeyPlan(target, scratch);
                 DatabasePlan databases = new DatabasePlan(ClusterDatabase.names(command), scratch)) {
+            Long backupRevision = null;
             if (options.undo) {
                 planUndo(file, keys, databases);
             } else {
-                plan(file, keys, databases);
+                backupRevision = plan(file, keys, databases);
             }
             requireNotTerminating(keys);
-            preview(keys.summary(), databases.steps());
-            ExitCode exitCode = ExitCode.OK;
-            if (dryRun || (keys.summary().total() == 0 && databases.steps().isEmpty())) {
+            ChangeSummary summary = keys.summary();
+            preview(summary, databases.steps());
+            Writes writes = null;
+            if (dryRun || (summary.total() == 0 && databases.steps().isEmpty())) {
                 progress.say("Nothing was changed.");
             } else {
-                Confirmation.ask(command, question(keys.summary(), databases.steps()));
-                exitCode = apply(keys, databases.steps());
+                Confirmation.ask(command, question(summary, databases.steps()));
+                writes = apply(keys, databases.steps());
             }
-            progress.result(KIND, result);
-            return exitCode;
+            List<DatabaseChange> changes = databases.steps().stream()
+                    .map(step -> new DatabaseChange(step.action(), step.name()))
+                    .toList();
+            progress.lastStep(
+                    "PartialRestoration",
+                    new Result(dryRun, backupRevision, summary, summary.volumeWarnings(), changes, writes));
+            return writes == null || writes.keyWrites().written() == summary.total() ? ExitCode.OK : ExitCode.DEGRADED;
         } finally {
             progress.endLine();
         }
     }
 
-    private void plan(Path file, KeyPlan keys, DatabasePlan databases)
-            throws IOException, SQLException {
+    /** Plans the restore of a part of a backup, and returns the backup's revision. */
+    private long plan(Path file, KeyPlan keys, DatabasePlan databases) throws IOException, SQLException {
         VerifiedFile backup = VerifiedFile.of(file, source);
         if (!EtcdSnapshot.isEtcdSnapshot(file)) {
             requireSameCluster(BackupFiles.read(file).clusterId());
         }
         progress.done("backup is whole", "backup verified", BackupCommand.describe(backup));
-        result.put("backupRevision", backup.revision());
+
         for (String name : options.databases) {
             try (TemporaryDirectory directory = TemporaryDirectory.in(scratch.directory())) {
                 databases.addFromBackup(
@@ -111,10 +133,10 @@ final class PartialRestoreSteps {
         try (FileKeys wanted = KeySources.ofFile(file, "")) {
             keys.compare(wanted, options.keys(), !options.noDelete, KeyPreview.counter(progress));
         }
+        return backup.revision();
     }
 
-    private void planUndo(Path file, KeyPlan keys, DatabasePlan databases)
-            throws IOException, SQLException {
+    private void planUndo(Path file, KeyPlan keys, DatabasePlan databases) throws IOException, SQLException {
         try (UndoFile undo = UndoFile.open(file)) {
             requireSameCluster(undo.clusterId());
             undo.copyDatabasesTo(databases);
@@ -156,23 +178,15 @@ final class PartialRestoreSteps {
     }
 
     private void preview(ChangeSummary keys, List<DatabasePlan.Step> databases) {
-        KeyPreview preview = KeyPreview.of(keys);
-        preview.addTo(result);
+
         if (keys.total() > 0 || !options.prefixes.isEmpty() || !options.namespaces.isEmpty()) {
-            preview.print(progress);
+            KeyPreview.of(keys).print(progress);
         }
         if (keys.deleted() > 0 && !options.undo) {
             progress.say("To keep the keys that were created after the backup, add --no-delete.");
         }
-        List<String> warnings = keys.volumeWarnings();
-        warnings.forEach(warning -> progress.say("WARNING: " + warning));
-        result.put("warnings", warnings);
-        List<Map<String, String>> listed = new ArrayList<>();
-        for (DatabasePlan.Step step : databases) {
-            progress.say("The restore " + describe(step) + ".");
-            listed.add(new TreeMap<>(Map.of("name", step.name(), "action", step.action())));
-        }
-        result.put("databases", listed);
+        keys.volumeWarnings().forEach(warning -> progress.say("WARNING: " + warning));
+        databases.forEach(step -> progress.say("The restore " + describe(step) + "."));
     }
 
     private static String describe(DatabasePlan.Step step) {
@@ -196,9 +210,10 @@ final class PartialRestoreSteps {
         return "Restore from " + source + ", and " + String.join(", ", actions) + " in the running cluster?";
     }
 
-    private ExitCode apply(KeyPlan keys, List<DatabasePlan.Step> databases)
+    private Writes apply(KeyPlan keys, List<DatabasePlan.Step> databases)
             throws IOException, SQLException, InterruptedException {
-        String undo = options.noUndo ? "" : saveUndo(keys, databases);
+        String undoFile = options.noUndo ? null : saveUndo(keys, databases);
+        String undo = undoFile == null ? "" : undoHint(undoFile);
         long total = keys.summary().total();
         KeyWriter.Outcome outcome;
         try {
@@ -217,7 +232,7 @@ final class PartialRestoreSteps {
                             + "The restore may be incomplete. To finish it, run the same command again."
                             + (undo.isEmpty() ? "" : "\n" + undo));
         }
-        result.put("keyWrites", outcome);
+
         if (outcome.conflicts() > 0) {
             progress.say(
                     "Skipped " + KeyPreview.keys(outcome.conflicts())
@@ -233,10 +248,10 @@ final class PartialRestoreSteps {
         if (!undo.isEmpty()) {
             progress.say(undo);
         }
-        return outcome.written() == total ? ExitCode.OK : ExitCode.DEGRADED;
+        return new Writes(undoFile, outcome);
     }
 
-    /** Saves the data that the restore replaces, and returns the sentence that explains how to bring it back. */
+    /** Saves the data that the restore replaces, and returns the undo file's path. */
     private String saveUndo(KeyPlan keys, List<DatabasePlan.Step> databases) throws InterruptedException {
         Path file;
         try (UndoWriter undo = UndoWriter.in(options.undoDirectory, Instant.now(), target.clusterId())) {
@@ -259,13 +274,16 @@ final class PartialRestoreSteps {
                     "Choose another directory with --undo-dir, or add --no-undo.");
         }
         progress.done("undo saved", file.toString());
-        result.put("undoFile", file.toString());
+
         if (command.global.output == OutputForm.QUIET) {
             command.out().println(file);
         }
+        return file.toString();
+    }
+
+    private String undoHint(String file) {
         // the path comes last, so that the node's options are not inserted into it
-        return command.hint("To undo this restore: node-agent restore")
-                + " --undo " + SuggestedCommands.quoted(file.toString());
+        return command.hint("To undo this restore: node-agent restore") + " --undo " + SuggestedCommands.quoted(file);
     }
 
     private void restore(DatabasePlan.Step step) {

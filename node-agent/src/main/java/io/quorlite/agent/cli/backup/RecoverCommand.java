@@ -36,7 +36,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -139,6 +138,8 @@ public final class RecoverCommand extends GroupCommand {
                 names = "--i-accept-data-loss",
                 description = "Confirm that writes stored only on the lost members are discarded.")
         boolean accepted;
+
+        record Result(String clusterId, String oldClusterId, String name, List<String> leftBehind) {}
 
         @Override
         public ExitCode execute() throws Exception {
@@ -301,13 +302,13 @@ public final class RecoverCommand extends GroupCommand {
                         own.name() + " is stopped. Start it with its usual command. Then add the other members again,"
                                 + " with empty data directories.");
             }
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("type", "result");
-            result.put("clusterId", String.format(Locale.ROOT, "%016x", clusterId));
-            result.put("oldClusterId", own.clusterId());
-            result.put("name", own.name());
-            result.put("leftBehind", leftBehind.stream().map(Member::name).toList());
-            progress.result("Recovery", result);
+            progress.lastStep(
+                    "Recovery",
+                    new Result(
+                            String.format(Locale.ROOT, "%016x", clusterId),
+                            own.clusterId(),
+                            own.name(),
+                            leftBehind.stream().map(Member::name).toList()));
         }
 
         /**

@@ -5,11 +5,11 @@ import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.common.BackupSource;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.lifecycle.ConfigOptions;
 import io.quorlite.agent.cli.lifecycle.NodeStart;
 import io.quorlite.agent.cli.lifecycle.OldData;
@@ -36,7 +36,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -120,6 +119,28 @@ public final class RestoreCommand extends AgentCommand {
     /** The backup, decrypted if necessary. */
     @SuppressWarnings("NullAway.Init") // set by execute() before any use
     private DecryptedFile decrypted;
+
+    /** The result of a dry run on a stopped or fresh node. */
+    record Planned(
+            boolean dryRun,
+            String name,
+            long revision,
+            boolean movesDataAside,
+            List<String> changes,
+            boolean keepsCa,
+            String continuousTarget,
+            KeyPreview keys) {}
+
+    /** The result of restoring a stopped or fresh node. A text that does not apply is empty. */
+    record Restored(
+            boolean dryRun,
+            String clusterId,
+            String name,
+            long revision,
+            boolean keepsCa,
+            String continuousTarget,
+            String joinToken,
+            String movedTo) {}
 
     @Override
     public ExitCode execute() throws Exception {
@@ -266,17 +287,17 @@ public final class RestoreCommand extends AgentCommand {
         continuation.plan().forEach(progress::say);
         others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
         progress.say("Nothing was changed.");
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("type", "result");
-        result.put("dryRun", true);
-        result.put("name", settings.name());
-        result.put("revision", Long.toString(revision));
-        result.put("movesDataAside", restored.replacesData());
-        result.put("changes", changes);
-        result.put("keepsCa", ca.keepsCa());
-        result.put("continuousTarget", Objects.requireNonNullElse(continuation.target(), ""));
-        keys.addTo(result);
-        progress.result("Restoration", result);
+        progress.lastStep(
+                "Restoration",
+                new Planned(
+                        true,
+                        settings.name(),
+                        revision,
+                        restored.replacesData(),
+                        changes,
+                        ca.keepsCa(),
+                        Objects.requireNonNullElse(continuation.target(), ""),
+                        keys));
     }
 
     /** Creates a token for the other nodes. Returns null if that fails, because the restore itself has succeeded. */
@@ -314,25 +335,26 @@ public final class RestoreCommand extends AgentCommand {
                     + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside)));
         }
         if (token == null) {
-            progress.say(hint("To add each other node, run here: node-agent add-node" + global.dataDirOption() + "; then: "
-                    + Suggestion.on("that node", "join --reset <token>")));
+            progress.say(hint("To add each other node, run here: node-agent add-node" + global.dataDirOption()
+                    + "; then: " + Suggestion.on("that node", "join --reset <token>")));
         } else {
             progress.say("Run this on each other host (valid "
                     + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + token.uses() + " times):");
             progress.say("");
-            progress.say("    " + SuggestedCommands.typedName() + " join " + (restore.others().isEmpty() ? "" : "--reset ") + token.token());
+            progress.say("    " + SuggestedCommands.typedName() + " join "
+                    + (restore.others().isEmpty() ? "" : "--reset ") + token.token());
         }
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("type", "result");
-        result.put("dryRun", false);
-        result.put("clusterId", status.clusterId());
-        result.put("name", status.name());
-        result.put("revision", String.valueOf(status.revision()));
-        result.put("keepsCa", ca.keepsCa());
-        result.put("continuousTarget", Objects.requireNonNullElse(continuation.target(), ""));
-        result.put("joinToken", token == null ? "" : token.token());
-        result.put("movedTo", aside == null ? "" : aside.toString());
-        progress.result("Restoration", result);
+        progress.lastStep(
+                "Restoration",
+                new Restored(
+                        false,
+                        status.clusterId(),
+                        status.name(),
+                        status.revision(),
+                        ca.keepsCa(),
+                        Objects.requireNonNullElse(continuation.target(), ""),
+                        token == null ? "" : token.token(),
+                        aside == null ? "" : aside.toString()));
         if (global.output == OutputForm.QUIET) {
             out().println(id);
         }

@@ -44,6 +44,9 @@ final class SetAddressesCommand extends AgentCommand {
                     + " you omit keep their addresses.")
     List<String> assignments = new ArrayList<>();
 
+    /** @param members every member's peer address, by name */
+    record Result(Map<String, String> members) {}
+
     @Override
     public ExitCode execute() throws Exception {
         DataFolder folder = folder();
@@ -74,7 +77,7 @@ final class SetAddressesCommand extends AgentCommand {
             }
         }
         progress.say("Run the same command on every other node. " + hint(nextStep(folder)));
-        progress.result("AddressChange", Map.of("type", "result", "members", changed));
+        progress.lastStep("AddressChange", new Result(changed));
         return ExitCode.OK;
     }
 

@@ -8,7 +8,6 @@ import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.support.error.ExitCode;
 import java.nio.file.Path;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,6 +34,8 @@ final class ToEtcdCommand extends AgentCommand {
             description = "The etcdutl that writes etcd's files for --data current (default: the one on the PATH).")
     String etcdutl = "etcdutl";
 
+    record Result(long revision, String data, String movedTo) {}
+
     @Override
     public ExitCode execute() throws Exception {
         DataFolder folder = folder();
@@ -59,13 +60,7 @@ final class ToEtcdCommand extends AgentCommand {
                     + (current
                             ? "etcd rejects a member whose data has another name."
                             : "Restart all clients, because revisions are reused."));
-            progress.result(
-                    "ReturnToEtcd",
-                    Map.of(
-                            "type", "result",
-                            "revision", Long.toString(plan.revision()),
-                            "data", plan.clusterToken(),
-                            "movedTo", aside.toString()));
+            progress.lastStep("ReturnToEtcd", new Result(plan.revision(), plan.clusterToken(), aside.toString()));
         }
         return ExitCode.OK;
     }

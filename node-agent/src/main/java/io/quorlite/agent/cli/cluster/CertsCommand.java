@@ -3,6 +3,8 @@ package io.quorlite.agent.cli.cluster;
 import io.quorlite.agent.admin.routes.CertificateOperations;
 import io.quorlite.agent.admin.routes.CertificateOperations.CertificateStatus;
 import io.quorlite.agent.admin.routes.CertificateOperations.CertificatesStatus;
+import io.quorlite.agent.admin.routes.CertificateOperations.Revocation;
+import io.quorlite.agent.admin.routes.CertificateOperations.RotationRequest;
 import io.quorlite.agent.admin.routes.CertificateOperations.RotationStatus;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -20,9 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -161,7 +161,7 @@ public final class CertsCommand extends GroupCommand {
                             .call(
                                     undo ? "DELETE" : "POST",
                                     "/v1/certs/rotation",
-                                    undo ? null : Map.of("keepOldSeconds", seconds),
+                                    undo ? null : new RotationRequest(seconds),
                                     timeout(LIMIT)),
                     CertificatesStatus.class);
             if (global.output.isMachine()) {
@@ -207,16 +207,6 @@ public final class CertsCommand extends GroupCommand {
         @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
         boolean force;
 
-        /**
-         * The admin API's response to {@code certs revoke}.
-         *
-         * @param revoked the name whose certificates were revoked
-         * @param member whether the certificates belong to a current cluster member
-         * @param serial the serial number if only one certificate was revoked, otherwise null
-         */
-        record Revoked(
-                String revoked, boolean member, @Nullable String serial) {}
-
         @Override
         public ExitCode execute() {
             Confirmation.ask(
@@ -234,12 +224,12 @@ public final class CertsCommand extends GroupCommand {
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "CertificateRevocation", reply);
             } else if (global.output != OutputForm.QUIET) {
-                Revoked revoked = Json.read(reply, Revoked.class);
+                Revocation revoked = Json.read(reply, Revocation.class);
                 out().println("revoked the " + (revoked.serial() == null ? "certificates" : "certificate " + name)
                         + " of " + revoked.revoked() + "; its connections will be closed within seconds");
-                if (revoked.member()) {
-                    out().println(hint("The node is still a cluster member. To remove it: node-agent remove-node " + name
-                            + global.dataDirOption()));
+                if (Boolean.TRUE.equals(revoked.member())) {
+                    out().println(hint("The node is still a cluster member. To remove it: node-agent remove-node "
+                            + name + global.dataDirOption()));
                 }
             }
             return ExitCode.OK;

@@ -14,8 +14,6 @@ import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -30,6 +28,8 @@ public final class LeaveCommand extends AgentCommand {
 
     @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
     boolean force;
+
+    record Result(String name, String id, String clusterId, String dataDir) {}
 
     @Override
     public ExitCode execute() throws Exception {
@@ -46,7 +46,7 @@ public final class LeaveCommand extends AgentCommand {
         }
         Confirmation.ask(this, "Permanently remove " + self.name() + " from the cluster?");
         client.call("DELETE", "/v1/members/" + self.id() + (force ? "?force=true" : ""), null, timeout(LIMIT));
-        stop(self.pid());
+        stop(self.identity().pid());
         report(self, cluster);
         return ExitCode.OK;
     }
@@ -67,12 +67,15 @@ public final class LeaveCommand extends AgentCommand {
     private void report(NodeStatus self, ClusterStatus cluster) {
         DataFolder folder = folder();
         if (global.output.isMachine()) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("name", self.name());
-            result.put("id", self.id());
-            result.put("clusterId", cluster.clusterId());
-            result.put("dataDir", folder.root().toString());
-            Output.machine(out(), global.output, "Leave", result);
+            Output.machine(
+                    out(),
+                    global.output,
+                    "Leave",
+                    new Result(
+                            self.name(),
+                            self.id(),
+                            cluster.clusterId(),
+                            folder.root().toString()));
         } else if (global.output != OutputForm.QUIET) {
             out().println(hint(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId())
                     + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>"

@@ -2,6 +2,12 @@ package io.quorlite.agent.cli.cluster;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.MemberOperations.LeaderDomain;
+import io.quorlite.agent.admin.routes.MemberOperations.LeaderResult;
+import io.quorlite.agent.admin.routes.MemberOperations.MemberResult;
+import io.quorlite.agent.admin.routes.MemberOperations.MoveLeaderRequest;
+import io.quorlite.agent.admin.routes.MemberOperations.RoleRequest;
+import io.quorlite.agent.admin.routes.MemberOperations.WeightRequest;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
@@ -13,7 +19,6 @@ import io.quorlite.agent.support.http.Json;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,15 +33,10 @@ public final class MemberCommands {
 
     private MemberCommands() {}
 
-    /** The admin API's response to a change of one member, such as a removal, a role change or a drain. */
-    record Result(String id, String name, String state) {}
-
-    record Leader(String from, String leader) {}
-
     private abstract static class MemberCommand extends AgentCommand {
-        Result call(String method, String node, String path, @Nullable Object body) {
+        MemberResult call(String method, String node, String path, @Nullable Record body) {
             return Json.read(
-                    AdminClients.open(this).call(method, path(node) + path, body, timeout(LIMIT)), Result.class);
+                    AdminClients.open(this).call(method, path(node) + path, body, timeout(LIMIT)), MemberResult.class);
         }
 
         static String path(String node) {
@@ -52,7 +52,7 @@ public final class MemberCommands {
                             .name();
         }
 
-        void show(Result result, String sentence) {
+        void show(MemberResult result, String sentence) {
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "MemberChange", result);
             } else if (global.output != OutputForm.QUIET) {
@@ -72,7 +72,7 @@ public final class MemberCommands {
         @Override
         public ExitCode execute() {
             Confirmation.ask(this, "Permanently remove " + node + " from the cluster?");
-            Result result = call("DELETE", node, force ? "?force=true" : "", null);
+            MemberResult result = call("DELETE", node, force ? "?force=true" : "", null);
             show(result, result.name() + " was removed from the cluster. Its data directory is kept.");
             return ExitCode.OK;
         }
@@ -88,7 +88,7 @@ public final class MemberCommands {
 
         @Override
         public ExitCode execute() {
-            Result result = call("POST", node, "/role", Map.of("role", auto ? "auto" : "voter"));
+            MemberResult result = call("POST", node, "/role", new RoleRequest(auto ? "auto" : "voter"));
             return changed(this, result, auto, "a voter");
         }
     }
@@ -111,12 +111,12 @@ public final class MemberCommands {
 
         @Override
         public ExitCode execute() {
-            Result result = call("POST", node, "/role", Map.of("role", auto ? "auto" : role));
+            MemberResult result = call("POST", node, "/role", new RoleRequest(auto ? "auto" : role));
             return changed(this, result, auto, "a " + role);
         }
     }
 
-    private static ExitCode changed(MemberCommand command, Result result, boolean auto, String role) {
+    private static ExitCode changed(MemberCommand command, MemberResult result, boolean auto, String role) {
         if (result.state().equals("pending")) {
             throw new AgentException(
                     ExitCode.TIMEOUT,
@@ -155,7 +155,7 @@ public final class MemberCommands {
 
         private ExitCode setDomain(String name) {
             String reply =
-                    AdminClients.open(this).call("POST", "/v1/leader/domain", Map.of("domain", name), timeout(LIMIT));
+                    AdminClients.open(this).call("POST", "/v1/leader/domain", new LeaderDomain(name), timeout(LIMIT));
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "LeaderDomain", reply);
             } else if (global.output != OutputForm.QUIET) {
@@ -177,8 +177,8 @@ public final class MemberCommands {
                 return setDomain(domain == null ? "" : domain);
             }
             AdminClient client = AdminClients.open(this);
-            Object body = node == null ? Map.of() : Map.of("to", node);
-            Leader moved = Json.read(client.call("POST", "/v1/leader", body, timeout(LIMIT)), Leader.class);
+            MoveLeaderRequest body = new MoveLeaderRequest(node);
+            LeaderResult moved = Json.read(client.call("POST", "/v1/leader", body, timeout(LIMIT)), LeaderResult.class);
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "LeaderChange", moved);
             } else if (global.output == OutputForm.QUIET) {
@@ -207,7 +207,7 @@ public final class MemberCommands {
 
         @Override
         public ExitCode execute() {
-            Result result = call("POST", named(node), "/drain" + (force ? "?force=true" : ""), null);
+            MemberResult result = call("POST", named(node), "/drain" + (force ? "?force=true" : ""), null);
             show(
                     result,
                     result.state().equals("drained")
@@ -231,7 +231,7 @@ public final class MemberCommands {
 
         @Override
         public ExitCode execute() {
-            Result result = call("POST", named(node), "/undrain", null);
+            MemberResult result = call("POST", named(node), "/undrain", null);
             show(result, result.name() + " is no longer drained and can become a voter again");
             return ExitCode.OK;
         }
@@ -251,7 +251,7 @@ public final class MemberCommands {
 
         @Override
         public ExitCode execute() {
-            Result result = call("POST", node, "/weight", Map.of("weight", weight));
+            MemberResult result = call("POST", node, "/weight", new WeightRequest(weight));
             show(result, result.name() + " has weight " + weight);
             return ExitCode.OK;
         }

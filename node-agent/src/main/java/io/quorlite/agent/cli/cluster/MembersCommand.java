@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.cluster;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.Output;
@@ -9,7 +10,6 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.support.error.ExitCode;
 import java.time.Duration;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 @Command(name = "members")
@@ -19,7 +19,7 @@ public final class MembersCommand extends AgentCommand {
         ClusterStatus status =
                 AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(Duration.ofSeconds(10)));
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "MemberList", Map.of("members", status.members()));
+            Output.machine(out(), global.output, "MemberList", new AdminRoutes.MemberList(status.members()));
             return ExitCode.OK;
         }
         if (global.output == OutputForm.QUIET) {

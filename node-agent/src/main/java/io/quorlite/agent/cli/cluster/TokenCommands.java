@@ -1,15 +1,17 @@
 package io.quorlite.agent.cli.cluster;
 
 import io.quorlite.agent.admin.api.CreateTokenRequest;
+import io.quorlite.agent.admin.api.TokenList;
 import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.common.GroupCommand;
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.lifecycle.TokenText;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.cluster.pki.SpkiPin;
 import io.quorlite.agent.cluster.token.JoinToken;
 import io.quorlite.agent.host.config.DurationText;
@@ -18,10 +20,8 @@ import io.quorlite.agent.support.http.Json;
 import io.quorlite.replication.PeerAddress;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -106,27 +106,11 @@ public final class TokenCommands {
             subcommands = {ListTokens.class, Inspect.class, Revoke.class})
     public static final class Token extends GroupCommand {}
 
-    /** A join token as the admin API lists it, without its secret. */
-    record Shown(
-            String id,
-            String role,
-            @Nullable String name,
-            String description,
-            String createdBy,
-            String createdAt,
-            String expires,
-            int uses,
-            int maxUses,
-            List<String> usedBy,
-            String state) {}
-
-    record ShownTokens(List<Shown> tokens) {}
-
     @Command(name = "list")
     static final class ListTokens extends AgentCommand {
         @Override
         public ExitCode execute() {
-            ShownTokens all = AdminClients.open(this).get("/v1/tokens", ShownTokens.class, timeout(LIMIT));
+            TokenList all = AdminClients.open(this).get("/v1/tokens", TokenList.class, timeout(LIMIT));
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "TokenList", all);
                 return ExitCode.OK;
@@ -136,7 +120,7 @@ public final class TokenCommands {
                 return ExitCode.OK;
             }
             TextTable table = new TextTable("ID", "STATE", "ROLE", "USES", "EXPIRES", "USED BY", "DESCRIPTION");
-            for (Shown token : all.tokens()) {
+            for (TokenList.Token token : all.tokens()) {
                 table.row(
                         token.id(),
                         token.state(),
@@ -156,26 +140,31 @@ public final class TokenCommands {
         @Parameters(index = "0", paramLabel = "TOKEN", description = "The join token.")
         String text = "";
 
+        record Result(
+                String id,
+                String clusterId,
+                String role,
+                String expires,
+                boolean expired,
+                List<String> endpoints,
+                List<String> caPins) {}
+
         @Override
         public ExitCode execute() {
             JoinToken token = TokenText.parse(text);
-            Map<String, Object> shown = new LinkedHashMap<>();
-            shown.put("id", token.id().toString());
-            shown.put(
-                    "clusterId", token.clusterId() == 0 ? "?" : String.format(Locale.ROOT, "%016x", token.clusterId()));
-            shown.put(
-                    "role", token.role() == null ? "auto" : token.role().name().toLowerCase(Locale.ROOT));
             boolean hasExpiry = token.expires().getEpochSecond() != 0;
-            shown.put("expires", hasExpiry ? token.expires().toString() : "?");
-            shown.put("expired", hasExpiry && Instant.now().isAfter(token.expires()));
-            shown.put(
-                    "endpoints",
-                    token.endpoints().stream().map(PeerAddress::toString).toList());
-            shown.put("caPins", token.pins().stream().map(SpkiPin::toString).toList());
+            Result shown = new Result(
+                    token.id().toString(),
+                    token.clusterId() == 0 ? "?" : LeafIdentity.hex(token.clusterId()),
+                    token.role() == null ? "auto" : token.role().name().toLowerCase(Locale.ROOT),
+                    hasExpiry ? token.expires().toString() : "?",
+                    hasExpiry && Instant.now().isAfter(token.expires()),
+                    token.endpoints().stream().map(PeerAddress::toString).toList(),
+                    token.pins().stream().map(SpkiPin::toString).toList());
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "TokenInspection", shown);
             } else {
-                shown.forEach((key, value) -> out().println(key + ": " + value));
+                Output.fields(out(), shown);
             }
             return ExitCode.OK;
         }

@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.cluster;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.api.SettingList;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -26,11 +27,6 @@ import picocli.CommandLine.Command;
 final class UpgradeCheckCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(15);
 
-    /** The node's response to {@code GET /v1/config}. */
-    private record Settings(List<Shown> settings) {
-        record Shown(String key, String value, String origin) {}
-    }
-
     @Override
     public ExitCode execute() throws Exception {
         DataFolder folder = UpgradeCommand.local(this);
@@ -52,8 +48,8 @@ final class UpgradeCheckCommand extends AgentCommand {
 
     private static UpgradeCheck.Host host(DataFolder folder, AdminClient client) throws IOException {
         Map<String, String> former = new TreeMap<>();
-        for (Settings.Shown shown :
-                client.get("/v1/config", Settings.class, CALL).settings()) {
+        for (SettingList.Entry shown :
+                client.get("/v1/config", SettingList.class, CALL).settings()) {
             if (shown.origin().equals("default")) {
                 former.put(shown.key(), shown.value());
             }
@@ -68,7 +64,7 @@ final class UpgradeCheckCommand extends AgentCommand {
         }
         return new UpgradeCheck.Host(
                 Version.current(),
-                client.get("/v1/node", NodeStatus.class, CALL).dbSizeBytes(),
+                client.get("/v1/node", NodeStatus.class, CALL).size().dbSizeBytes(),
                 Files.getFileStore(folder.root()).getUsableSpace(),
                 former,
                 now);

@@ -28,7 +28,7 @@ import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.agent.support.http.Json;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +48,17 @@ import picocli.CommandLine.Option;
         })
 public final class UpgradeCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(15);
+
+    /** @param takenBack why this node's last upgrade was rolled back, or null if it was not */
+    record Result(
+            UpgradeStatus.State state,
+            String clusterVersion,
+            String program,
+            List<NodeVersion> nodes,
+            String next,
+            @Nullable String takenBack) {}
+
+    record NodeVersion(String name, String version) {}
 
     @Override
     public ExitCode execute() throws Exception {
@@ -72,16 +83,16 @@ public final class UpgradeCommand extends AgentCommand {
         UpgradeState.Failure failure =
                 last == null || last.step() != UpgradeState.Step.TAKEN_BACK ? null : last.failure();
         if (global.output.isMachine()) {
-            Map<String, Object> all = new LinkedHashMap<>();
-            all.put("state", upgradeStatus.state());
-            all.put("clusterVersion", status.clusterVersion() == null ? "0.1" : status.clusterVersion());
-            all.put("program", Version.current());
-            all.put("nodes", status.members().stream().map(UpgradeCommand::node).toList());
-            all.put("next", next);
-            if (failure != null) {
-                all.put("takenBack", failure.message());
-            }
-            Output.machine(command.out(), global.output, "Upgrade", all);
+            Result result = new Result(
+                    upgradeStatus.state(),
+                    status.clusterVersion() == null ? "0.1" : status.clusterVersion(),
+                    Version.current(),
+                    status.members().stream()
+                            .map(member -> new NodeVersion(member.name(), version(member)))
+                            .toList(),
+                    next,
+                    failure == null ? null : failure.message());
+            Output.machine(command.out(), global.output, "Upgrade", result);
             return;
         }
         if (global.output == OutputForm.QUIET) {
@@ -116,10 +127,6 @@ public final class UpgradeCommand extends AgentCommand {
         TextTable table = new TextTable("NODE", "VERSION");
         status.members().forEach(member -> table.row(member.name(), version(member)));
         return table;
-    }
-
-    private static Map<String, String> node(MemberStatus member) {
-        return Map.of("name", member.name(), "version", version(member));
     }
 
     private static String version(MemberStatus member) {

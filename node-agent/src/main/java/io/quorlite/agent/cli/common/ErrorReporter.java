@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.cli.output.ErrorJson;
+import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
@@ -28,7 +28,7 @@ public final class ErrorReporter {
                 quotesData ? message : SuggestedCommands.withNodeOptions(message, options, joining),
                 SuggestedCommands.withNodeOptions(plain.hint(), options, joining));
         if (options.output.isMachine()) {
-            err.println(ErrorJson.of(error));
+            Output.error(err, error);
         } else if (AgentLogging.isStructured()) {
             // a running node's stderr is its JSON log, which must contain no plain text
             AgentLogging.logFatal(error, failure);

@@ -21,6 +21,8 @@ public final class FindingLines {
 
     private FindingLines() {}
 
+    record Report(List<Finding> findings) {}
+
     /**
      * Prints check results in the command's output format.
      *
@@ -29,7 +31,7 @@ public final class FindingLines {
     public static void show(AgentCommand command, String kind, List<Finding> findings) {
         GlobalOptions global = command.global;
         if (global.output.isMachine()) {
-            Output.machine(command.out(), global.output, kind, Map.of("findings", findings));
+            Output.machine(command.out(), global.output, kind, new Report(findings));
             return;
         }
         Colours colours = Colours.of(global);

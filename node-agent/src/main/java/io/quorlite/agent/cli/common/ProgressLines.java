@@ -5,8 +5,6 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.support.http.Json;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** Prints the progress of a long-running command, as text or as one JSON object per step. Not thread-safe. */
 public final class ProgressLines {
@@ -19,6 +17,12 @@ public final class ProgressLines {
     private final TransferMeter meter = new TransferMeter();
     private boolean open;
     private long lastNanos;
+
+    record InProgress(String type, String phase, long done, long total) {}
+
+    record Done(String type, String phase, String text) {}
+
+    record Last(String type) {}
 
     public ProgressLines(AgentCommand command) {
         this(command.global.output, command.out(), Terminal.canRedraw());
@@ -46,7 +50,7 @@ public final class ProgressLines {
      *     {@code label}
      */
     public void done(String phase, String label, String text) {
-        if (isSilent("done", phase, text)) {
+        if (isSilent(phase, text)) {
             return;
         }
         endLine();
@@ -62,12 +66,7 @@ public final class ProgressLines {
     public void inProgress(String phase, String text, long done, long total) {
         if (form.isMachine()) {
             if (due()) {
-                Map<String, Object> step = new LinkedHashMap<>();
-                step.put("type", "progress");
-                step.put("phase", phase);
-                step.put("done", done);
-                step.put("total", total);
-                out.println(Json.write(step));
+                out.println(Json.write(new InProgress("progress", phase, done, total)));
                 out.flush();
             }
         } else if (form != OutputForm.QUIET && interactive) {
@@ -101,13 +100,9 @@ public final class ProgressLines {
         return true;
     }
 
-    private boolean isSilent(String type, String phase, String text) {
+    private boolean isSilent(String phase, String text) {
         if (form.isMachine()) {
-            Map<String, Object> step = new LinkedHashMap<>();
-            step.put("type", type);
-            step.put("phase", phase);
-            step.put("text", text);
-            out.println(Json.write(step));
+            out.println(Json.write(new Done("done", phase, text)));
             out.flush();
             return true;
         }
@@ -124,11 +119,16 @@ public final class ProgressLines {
     }
 
     /** Prints the command's final result if the output format is JSON or YAML, and does nothing otherwise. */
-    public void result(String kind, Object value) {
+    public void result(String kind, Record... parts) {
         if (form.isMachine()) {
-            Output.machine(out, form, kind, value);
+            Output.machine(out, form, kind, parts);
             out.flush();
         }
+    }
+
+    /** Prints a result as {@link #result} does, with {@code "type":"result"} to distinguish it from the steps before it. */
+    public void lastStep(String kind, Record value) {
+        result(kind, new Last("result"), value);
     }
 
     public void endLine() {

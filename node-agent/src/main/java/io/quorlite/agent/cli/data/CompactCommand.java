@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.Output;
@@ -14,8 +15,6 @@ import picocli.CommandLine.Command;
 public final class CompactCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(120);
 
-    record Done(String revision) {}
-
     @Override
     public ExitCode execute() {
         String reply = AdminClients.open(this).call("POST", "/v1/compact", null, timeout(LIMIT));
@@ -23,7 +22,7 @@ public final class CompactCommand extends AgentCommand {
             Output.reply(out(), global.output, "Compaction", reply);
         } else if (global.output != OutputForm.QUIET) {
             out().println("compacted up to revision "
-                    + Json.read(reply, Done.class).revision());
+                    + Json.read(reply, AdminRoutes.Compaction.class).revision());
         }
         return ExitCode.OK;
     }

@@ -39,6 +39,11 @@ public final class DatabaseCommands {
 
     private DatabaseCommands() {}
 
+    /** @param tables the number of rows, by table */
+    record Imported(String database, Map<String, Long> tables) {}
+
+    record Exported(String database, String file) {}
+
     /** Describes a database by its row counts, given by table name. */
     public static String summary(Map<String, Long> tables) {
         long rows = tables.values().stream().mapToLong(Long::longValue).sum();
@@ -112,8 +117,8 @@ public final class DatabaseCommands {
          * may have meant to open a database called "list".
          */
         private void sayHowToOpen(String name) {
-            err().println(hint("To open the database " + name + ":  node-agent sql " + SqlCommand.openArguments(this, name)
-                    + global.dataDirOption()));
+            err().println(hint("To open the database " + name + ":  node-agent sql "
+                    + SqlCommand.openArguments(this, name) + global.dataDirOption()));
             err().flush();
         }
     }
@@ -168,8 +173,9 @@ public final class DatabaseCommands {
                 lines.done("copied", summary(tables) + " to the database " + name);
                 transfer.compare();
                 lines.done("compared", summary(tables) + ": identical");
-                lines.say(hint("To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption()));
-                lines.result("DatabaseImport", Map.of("database", name, "tables", tables));
+                lines.say(hint(
+                        "To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption()));
+                lines.result("DatabaseImport", new Imported(name, tables));
                 return ExitCode.OK;
             } catch (AgentException e) {
                 throw begun ? unfinished(e) : e;
@@ -241,7 +247,7 @@ public final class DatabaseCommands {
             ProgressLines lines = new ProgressLines(this);
             download(this, name, stale, target, lines);
             lines.done("exported", Sizes.format(Files.size(target)) + " in " + target);
-            lines.result("DatabaseExport", Map.of("database", name, "file", target.toString()));
+            lines.result("DatabaseExport", new Exported(name, target.toString()));
             if (global.output == OutputForm.QUIET) {
                 out().println(target);
             }

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +60,8 @@ public final class DefragCommand extends AgentCommand {
             boolean complete,
             @Nullable String error) {}
 
+    record Result(boolean complete, List<Member> members) {}
+
     @Override
     public ExitCode execute() throws InterruptedException {
         Duration between = DurationText.parse("--pause", pause, "s");
@@ -69,10 +70,10 @@ public final class DefragCommand extends AgentCommand {
         List<Member> members =
                 cluster ? defragmentAll(node, progress, between) : List.of(defragmentMember(node, null, progress));
         boolean complete = members.stream().allMatch(Member::complete);
-        progress.result("Defragmentation", Map.of("complete", complete, "members", members));
+        progress.result("Defragmentation", new Result(complete, members));
         if (!complete) {
             progress.say(hint("Defragmentation is incomplete. Run the command again to resume. To see which nodes are"
-                            + " down: node-agent status"));
+                    + " down: node-agent status"));
         }
         return complete ? ExitCode.OK : ExitCode.DEGRADED;
     }

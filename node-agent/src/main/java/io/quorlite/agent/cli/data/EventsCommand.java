@@ -18,7 +18,6 @@ import io.quorlite.agent.support.http.Json;
 import io.quorlite.mvcc.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,9 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code events}: manages Kubernetes events, which can fill the store. */
-@Command(
-        name = "events",
-        subcommands = EventsCommand.Clean.class)
+@Command(name = "events", subcommands = EventsCommand.Clean.class)
 public final class EventsCommand extends GroupCommand {
     @Command(name = "clean")
     static final class Clean extends AgentCommand {
@@ -114,7 +111,9 @@ public final class EventsCommand extends GroupCommand {
 
         private void show(Events events, ProgressLines progress) {
             if (global.output.isMachine()) {
-                progress.result("EventsCleanup", events.fields(dryRun));
+                progress.result(
+                        "EventsCleanup",
+                        new Result(dryRun, events.revision, events.all.size(), events.bytes, events.all));
             } else if (global.output == OutputForm.QUIET) {
                 events.all.forEach(event -> out().println(text(event.key())));
             } else if (events.all.isEmpty()) {
@@ -140,6 +139,8 @@ public final class EventsCommand extends GroupCommand {
             return Bytes.utf8(key).toString();
         }
     }
+
+    record Result(boolean dryRun, long revision, int count, long bytes, List<EventsStep.Event> events) {}
 
     /** The Kubernetes events that a series of cleanup requests has found or deleted. */
     private static final class Events {
@@ -167,16 +168,6 @@ public final class EventsCommand extends GroupCommand {
             TextTable table = new TextTable("NAMESPACE", "EVENTS", "SIZE");
             sums.forEach((name, sum) -> table.row(Clean.text(name), Long.toString(sum[0]), Sizes.format(sum[1])));
             return table;
-        }
-
-        Map<String, Object> fields(boolean dryRun) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("dryRun", dryRun);
-            fields.put("revision", revision);
-            fields.put("count", all.size());
-            fields.put("bytes", bytes);
-            fields.put("events", all);
-            return fields;
         }
     }
 }

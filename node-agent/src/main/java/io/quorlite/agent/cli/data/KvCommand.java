@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.data;
 
-import com.google.gson.JsonObject;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.KeyRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
@@ -223,6 +222,8 @@ public final class KvCommand extends GroupCommand {
                 description = "Count only keys with this prefix (default: ${DEFAULT-VALUE}).")
         String prefix = "/registry/";
 
+        record Result(Map<String, Integer> forms) {}
+
         @Override
         public ExitCode execute() {
             Map<String, Integer> forms = new TreeMap<>();
@@ -234,9 +235,8 @@ public final class KvCommand extends GroupCommand {
                 after = page.next();
             } while (!after.isEmpty());
             if (global.output.isMachine()) {
-                JsonObject counts = new JsonObject();
-                forms.forEach(counts::addProperty);
-                Output.machine(out(), global.output, "StorageVersions", Map.of("forms", counts));
+
+                Output.machine(out(), global.output, "StorageVersions", new Result(forms));
                 return ExitCode.OK;
             }
             TextTable table = new TextTable("OBJECTS", "STORED AS");

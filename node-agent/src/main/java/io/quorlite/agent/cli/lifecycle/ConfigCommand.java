@@ -17,6 +17,7 @@ import io.quorlite.agent.support.error.ExitCode;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,10 +32,24 @@ import picocli.CommandLine.Option;
             ConfigCommand.Default.class
         })
 public final class ConfigCommand extends GroupCommand {
+    record Values(Map<String, String> settings) {}
+
+    record WithOrigins(Map<String, Setting> settings) {}
+
+    record Checked(String file, int problems) {}
+
     static Configuration load(AgentCommand command, ConfigOptions options) {
         return options.load(
                 command,
                 new DataFolder(options.dataDirectory(command, command.folder().root())));
+    }
+
+    private static <T> Map<String, T> byPath(Function<SettingKey, T> value) {
+        Map<String, T> all = new LinkedHashMap<>();
+        for (SettingKey key : SettingKey.values()) {
+            all.put(key.path(), value.apply(key));
+        }
+        return all;
     }
 
     private static Setting shown(Configuration configuration, SettingKey key) {
@@ -53,15 +68,10 @@ public final class ConfigCommand extends GroupCommand {
         public ExitCode execute() {
             Configuration configuration = load(this, options);
             if (global.output == OutputForm.JSON || (origin && global.output.isMachine())) {
-                Map<String, Object> all = new LinkedHashMap<>();
-                for (SettingKey key : SettingKey.values()) {
-                    all.put(
-                            key.path(),
-                            origin
-                                    ? shown(configuration, key)
-                                    : shown(configuration, key).text());
-                }
-                Output.machine(out(), global.output, "Configuration", Map.of("settings", all));
+                Record result = origin
+                        ? new WithOrigins(byPath(key -> shown(configuration, key)))
+                        : new Values(byPath(key -> shown(configuration, key).text()));
+                Output.machine(out(), global.output, "Configuration", result);
                 return ExitCode.OK;
             }
             if (!origin) {
@@ -103,7 +113,7 @@ public final class ConfigCommand extends GroupCommand {
                         out(),
                         global.output,
                         "ConfigurationCheck",
-                        Map.of("file", options.file(folder).toString(), "problems", 0));
+                        new Checked(options.file(folder).toString(), 0));
             } else {
                 out().println(options.file(folder) + ": no problems found");
             }
@@ -116,11 +126,7 @@ public final class ConfigCommand extends GroupCommand {
         @Override
         public ExitCode execute() {
             if (global.output == OutputForm.JSON) {
-                Map<String, Object> all = new LinkedHashMap<>();
-                for (SettingKey key : SettingKey.values()) {
-                    all.put(key.path(), key.defaultValue());
-                }
-                Output.machine(out(), global.output, "Configuration", Map.of("settings", all));
+                Output.machine(out(), global.output, "Configuration", new Values(byPath(SettingKey::defaultValue)));
             } else {
                 out().print(ConfigFiles.template());
             }

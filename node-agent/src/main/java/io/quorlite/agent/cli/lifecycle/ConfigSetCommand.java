@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.agent.admin.routes.RunningConfiguration.Change;
 import io.quorlite.agent.admin.routes.RunningConfiguration.State;
@@ -25,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,8 +55,7 @@ public final class ConfigSetCommand extends AgentCommand {
             description = "The settings to change, such as log.level=debug. 'config default' lists all keys.")
     List<String> assignments = new ArrayList<>();
 
-    /** The node's response to a configuration reload. */
-    record Reply(List<Change> changes) {}
+    record Result(String file, List<Setting> settings) {}
 
     record Setting(String key, String value, String state) {}
 
@@ -125,7 +124,8 @@ public final class ConfigSetCommand extends AgentCommand {
 
     private Map<SettingKey, String> running(DataFolder folder, Map<SettingKey, String> wanted) {
         AdminClient node = AdminClients.local(this);
-        Reply reply = Json.read(node.call("POST", "/v1/config/reload", null, timeout(CALL)), Reply.class);
+        AdminRoutes.Reloaded reply =
+                Json.read(node.call("POST", "/v1/config/reload", null, timeout(CALL)), AdminRoutes.Reloaded.class);
         Map<SettingKey, String> states = new EnumMap<>(SettingKey.class);
         for (SettingKey key : wanted.keySet()) {
             Change change = reply.changes().stream()
@@ -175,10 +175,7 @@ public final class ConfigSetCommand extends AgentCommand {
         wanted.forEach((key, value) ->
                 settings.add(new Setting(key.path(), SettingText.shown(key, value), states.getOrDefault(key, ""))));
         if (global.output.isMachine()) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("file", dropIn.toString());
-            result.put("settings", settings);
-            Output.machine(out(), global.output, "ConfigurationChange", result);
+            Output.machine(out(), global.output, "ConfigurationChange", new Result(dropIn.toString(), settings));
         } else if (global.output != OutputForm.QUIET) {
             settings.forEach(setting -> out().println(String.format(
                     Locale.ROOT, "%s = %s: %s", setting.key(), setting.value(), hint(setting.state()))));

@@ -23,9 +23,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,6 +46,8 @@ public final class InitCommand extends AgentCommand {
 
     @Option(names = "--ca-key", paramLabel = "FILE", description = "The private key (PEM) for --ca-cert.")
     @Nullable Path caKey;
+
+    record Result(String clusterId, String name, String id, String caPin, List<String> etcd, String seconds) {}
 
     @Override
     public boolean createsNode() {
@@ -163,15 +164,15 @@ public final class InitCommand extends AgentCommand {
                 seconds,
                 global.dataDirOption())));
         progress.say("Point kube-apiserver at:  --etcd-servers=" + socket);
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("type", "result");
-        result.put("clusterId", status.clusterId());
-        result.put("name", status.name());
-        result.put("id", status.id());
-        result.put("caPin", SpkiPin.of(ca).toString());
-        result.put("etcd", java.util.List.of(socket, url));
-        result.put("seconds", String.format(Locale.ROOT, "%.1f", seconds));
-        progress.result("NewCluster", result);
+        progress.lastStep(
+                "NewCluster",
+                new Result(
+                        status.clusterId(),
+                        status.name(),
+                        status.id(),
+                        SpkiPin.of(ca).toString(),
+                        List.of(socket, url),
+                        String.format(Locale.ROOT, "%.1f", seconds)));
         if (global.output == OutputForm.QUIET) {
             out().println(id);
         }

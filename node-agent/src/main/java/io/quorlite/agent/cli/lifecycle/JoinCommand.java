@@ -33,7 +33,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +98,10 @@ public final class JoinCommand extends AgentCommand {
             description = "Request admission to the cluster, but do not start the node.")
     boolean noStart;
 
+    record Checked(String tokenId) {}
+
+    record Started(String name) {}
+
     @Override
     public boolean createsNode() {
         return true;
@@ -131,8 +134,7 @@ public final class JoinCommand extends AgentCommand {
         progress.done("host checks", HostChecks.summary(setup.checkHost()));
         if (dryRun) {
             progress.say("Token " + parsed.id() + " is well formed; nothing was changed.");
-            progress.result(
-                    "JoinCheck", Map.of("type", "result", "tokenId", parsed.id().toString()));
+            progress.lastStep("JoinCheck", new Checked(parsed.id().toString()));
             return ExitCode.OK;
         }
         Duration limit = timeout(LIMIT);
@@ -153,7 +155,7 @@ public final class JoinCommand extends AgentCommand {
             progress.say(hint(setup.name()
                     + " has started and continues to join in the background; check the progress: node-agent status"
                     + global.dataDirOption()));
-            progress.result("JoinUnderWay", Map.of("type", "result", "name", setup.name()));
+            progress.lastStep("JoinUnderWay", new Started(setup.name()));
             return ExitCode.OK;
         }
         node.await(wait == Wait.READY, contact.orElse(null), startNanos);

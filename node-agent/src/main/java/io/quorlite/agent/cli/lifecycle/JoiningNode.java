@@ -22,10 +22,8 @@ import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -106,7 +104,8 @@ final class JoiningNode {
     private void sayDetached() {
         progress.endLine();
         command.err()
-                .println(command.hint("The node continues to join in the background. Check the progress: node-agent status --data-dir "
+                .println(command.hint(
+                        "The node continues to join in the background. Check the progress: node-agent status --data-dir "
                                 + folder.root() + "; to wait for it again, repeat the join command"));
         command.err().flush();
     }
@@ -151,7 +150,7 @@ final class JoiningNode {
     /** Keeps the default timeout from ending a join that is still receiving the cluster's data over a slow link. */
     private void extendDeadline(NodeStatus status) throws IOException {
         SnapshotProgress snapshot = SnapshotProgress.in(folder.staging());
-        long now = status.lastIndex() + snapshot.bytes();
+        long now = status.position().lastIndex() + snapshot.bytes();
         if (now != received && !status.ready() && !command.global.hasTimeout()) {
             deadlineNanos = Math.max(
                     deadlineNanos, System.nanoTime() + stallLimit(snapshot).toNanos());
@@ -225,6 +224,23 @@ final class JoiningNode {
         return cluster;
     }
 
+    /**
+     * The result of a completed join.
+     *
+     * @param arbiter true for an arbiter, and otherwise null
+     * @param warnings null if there are none
+     */
+    record Joined(
+            String clusterId,
+            String name,
+            String id,
+            String role,
+            @Nullable Boolean arbiter,
+            @Nullable List<Warning> warnings,
+            boolean ha,
+            int faultTolerance,
+            String seconds) {}
+
     private void joined(ClusterStatus cluster, MemberStatus self, double seconds) throws IOException {
         JoinTicket.delete(folder);
         progress.done(
@@ -248,22 +264,18 @@ final class JoiningNode {
                 .toList();
         StatusTable.leaderPreference(cluster).lines().forEach(progress::say);
         warnings.forEach(warning -> progress.say("WARNING: " + warning.text()));
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("type", "result");
-        result.put("clusterId", cluster.clusterId());
-        result.put("name", self.name());
-        result.put("id", self.id());
-        result.put("role", self.role());
-        if (self.isArbiter()) {
-            result.put("arbiter", true);
-        }
-        if (!warnings.isEmpty()) {
-            result.put("warnings", warnings);
-        }
-        result.put("ha", cluster.ha());
-        result.put("faultTolerance", cluster.faultTolerance());
-        result.put("seconds", String.format(Locale.ROOT, "%.1f", seconds));
-        progress.result("NewMember", result);
+        progress.lastStep(
+                "NewMember",
+                new Joined(
+                        cluster.clusterId(),
+                        self.name(),
+                        self.id(),
+                        self.role(),
+                        self.isArbiter() ? true : null,
+                        warnings.isEmpty() ? null : warnings,
+                        cluster.ha(),
+                        cluster.faultTolerance(),
+                        String.format(Locale.ROOT, "%.1f", seconds)));
     }
 
     /**

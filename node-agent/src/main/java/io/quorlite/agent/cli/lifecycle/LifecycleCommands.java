@@ -16,7 +16,6 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -101,7 +100,7 @@ public final class LifecycleCommands {
         long startNanos = System.nanoTime();
         NodeStatus status = new NodeStart(folder).begin().awaitReady(serving, command.timeout(START_LIMIT));
         String seconds = String.format(Locale.ROOT, " in %.1f s", (System.nanoTime() - startNanos) / 1e9);
-        say(command, serving ? "ready" : "started", status.pid(), seconds);
+        say(command, serving ? "ready" : "started", status.identity().pid(), seconds);
         return ExitCode.OK;
     }
 
@@ -180,9 +179,12 @@ public final class LifecycleCommands {
         }
     }
 
+    /** @param pid 0 if the node was not running */
+    record Result(String state, long pid) {}
+
     private static void say(AgentCommand command, String state, long pid, String time) {
         if (command.global.output.isMachine()) {
-            Output.machine(command.out(), command.global.output, "NodeProcess", Map.of("state", state, "pid", pid));
+            Output.machine(command.out(), command.global.output, "NodeProcess", new Result(state, pid));
         } else if (command.global.output != OutputForm.QUIET) {
             command.out()
                     .println("node in " + command.folder().root() + " is " + state + time

@@ -14,7 +14,6 @@ import io.quorlite.agent.support.error.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,6 +26,8 @@ public final class ResetCommand extends AgentCommand {
 
     @Option(names = "--force", description = "Proceed even if the node is still a member of a multi-node cluster.")
     boolean force;
+
+    record Result(String movedTo) {}
 
     @Override
     public ExitCode execute() throws Exception {
@@ -53,7 +54,7 @@ public final class ResetCommand extends AgentCommand {
         }
         Path aside = OldData.moveAside(folder);
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "Reset", Map.of("movedTo", aside.toString()));
+            Output.machine(out(), global.output, "Reset", new Result(aside.toString()));
         } else if (global.output == OutputForm.QUIET) {
             out().println(aside);
         } else {

@@ -12,9 +12,7 @@ import io.quorlite.agent.support.error.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,6 +21,10 @@ import picocli.CommandLine.Option;
 /** {@code install} and {@code uninstall}: manage the node's systemd or OpenRC service. */
 public final class ServiceCommands {
     private ServiceCommands() {}
+
+    record Installed(String name, String path, String content, List<List<String>> commands, boolean installed) {}
+
+    record Uninstalled(String name, boolean removed) {}
 
     @Command(name = "install")
     public static final class Install extends AgentCommand {
@@ -78,7 +80,11 @@ public final class ServiceCommands {
                 install(file);
             }
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "Service", described(file));
+                Output.machine(
+                        out(),
+                        global.output,
+                        "Service",
+                        new Installed(file.name(), file.path().toString(), file.content(), file.enable(), !dryRun));
                 return ExitCode.OK;
             }
             if (dryRun) {
@@ -87,19 +93,10 @@ public final class ServiceCommands {
                 file.enable().forEach(command -> out().println("# then: " + String.join(" ", command)));
                 return ExitCode.OK;
             }
-            out().println(hint("installed " + file.path() + "; the service starts at boot. Start it now: node-agent start"
-                    + (global.dataDirectory == null ? "" : " --data-dir " + folder.root())));
+            out().println(hint(
+                    "installed " + file.path() + "; the service starts at boot. Start it now: node-agent start"
+                            + (global.dataDirectory == null ? "" : " --data-dir " + folder.root())));
             return ExitCode.OK;
-        }
-
-        private Map<String, Object> described(ServiceFile file) {
-            Map<String, Object> described = new LinkedHashMap<>();
-            described.put("name", file.name());
-            described.put("path", file.path().toString());
-            described.put("content", file.content());
-            described.put("commands", file.enable());
-            described.put("installed", !dryRun);
-            return described;
         }
 
         private void install(ServiceFile file) throws Exception {
@@ -164,7 +161,7 @@ public final class ServiceCommands {
                         out(),
                         global.output,
                         "Service",
-                        Map.of("name", service.map(InstalledService::name).orElse(""), "removed", removed));
+                        new Uninstalled(service.map(InstalledService::name).orElse(""), removed));
                 return ExitCode.OK;
             }
             if (service.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.observe;
 
+import io.quorlite.agent.admin.api.SettingList;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -32,12 +33,12 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -71,6 +72,9 @@ public final class InspectCommand extends AgentCommand {
             description = "The destination: a new file or a directory (default: a new timestamped file in the"
                     + " current directory).")
     Path file = Path.of("");
+
+    /** @param missing why each file could not be collected, by name */
+    record Result(String file, List<String> contains, Map<String, String> missing) {}
 
     @Override
     public ExitCode execute() throws Exception {
@@ -157,14 +161,9 @@ public final class InspectCommand extends AgentCommand {
 
     private static String settings(DataFolder folder) {
         Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder.config());
-        List<Map<String, String>> settings = new ArrayList<>();
-        for (SettingKey key : SettingKey.values()) {
-            settings.add(Map.of(
-                    "key", key.path(),
-                    "value", SettingText.shown(key, configuration.text(key)),
-                    "origin", configuration.get(key).origin()));
-        }
-        return Json.write(settings);
+        return Json.write(Stream.of(SettingKey.values())
+                .map(key -> SettingList.Entry.of(key, SettingText.shown(key, configuration.get(key))))
+                .toList());
     }
 
     private static void write(SupportBundle bundle, Path target, String folder, Instant time) throws IOException {
@@ -189,13 +188,7 @@ public final class InspectCommand extends AgentCommand {
                     out(),
                     global.output,
                     "SupportBundle",
-                    Map.of(
-                            "file",
-                            target.toString(),
-                            "contains",
-                            files.stream().sorted().toList(),
-                            "missing",
-                            bundle.missing()));
+                    new Result(target.toString(), files.stream().sorted().toList(), bundle.missing()));
         } else if (global.output == OutputForm.QUIET) {
             out().println(target);
         } else {

@@ -30,7 +30,6 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +37,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code monitoring}: generates configuration files for Prometheus and Grafana. */
-@Command(
-        name = "monitoring",
-        subcommands = MonitoringCommand.Export.class)
+@Command(name = "monitoring", subcommands = MonitoringCommand.Export.class)
 public final class MonitoringCommand extends GroupCommand {
     @Command(name = "export")
     static final class Export extends AgentCommand {
@@ -183,6 +180,8 @@ public final class MonitoringCommand extends GroupCommand {
             return file.toAbsolutePath().normalize();
         }
 
+        record Result(String job, List<String> files) {}
+
         private void say(
                 ScrapeConfiguration scrape, List<Path> written, @Nullable Outcome certificate, List<String> older) {
             if (global.output.isMachine()) {
@@ -190,10 +189,8 @@ public final class MonitoringCommand extends GroupCommand {
                         out(),
                         global.output,
                         "Monitoring",
-                        Map.of(
-                                "job",
+                        new Result(
                                 scrape.job(),
-                                "files",
                                 written.stream().map(Path::toString).toList()));
                 return;
             }

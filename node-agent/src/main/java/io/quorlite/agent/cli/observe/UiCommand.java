@@ -9,7 +9,6 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.observe.page.PageServer;
 import io.quorlite.agent.support.error.ExitCode;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,13 +28,15 @@ public final class UiCommand extends AgentCommand {
             description = "The loopback port (default: any free port).")
     int port;
 
+    record Result(String address) {}
+
     @Override
     public ExitCode execute() throws Exception {
         AdminClient client = AdminClients.open(this);
         String name = client.get("/v1/node", NodeStatus.class, CALL).name();
         try (PageServer page = PageServer.start(port, path -> client.call("GET", path, null, CALL))) {
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "StatusPage", Map.of("address", page.address()));
+                Output.machine(out(), global.output, "StatusPage", new Result(page.address()));
             } else if (global.output == OutputForm.QUIET) {
                 out().println(page.address());
             } else {

@@ -5,12 +5,15 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.http.ErrorReply;
 import io.quorlite.agent.support.http.Json;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
@@ -21,24 +24,44 @@ public final class Output {
     private Output() {}
 
     /**
-     * Writes {@code value} as one line of JSON or as YAML.
+     * Writes a result as one line of JSON or as YAML.
      *
-     * @param kind the value of the {@code kind} field, unless {@code value} has its own
+     * @param kind the value of the {@code kind} field, unless the result has its own
+     * @param parts the records whose components are the result's fields, in order; null components are omitted
      */
-    public static void machine(PrintWriter out, OutputForm form, String kind, Object value) {
+    public static void machine(PrintWriter out, OutputForm form, String kind, Record... parts) {
+        print(
+                out,
+                form,
+                kind,
+                Stream.of(parts).map(part -> Json.tree(part).getAsJsonObject()).toList());
+    }
+
+    /** Writes a node's JSON response in the requested format, with the fields that this release does not know. */
+    public static void reply(PrintWriter out, OutputForm form, String kind, String reply) {
+        print(out, form, kind, List.of(Json.read(reply, JsonObject.class)));
+    }
+
+    /** Writes an error as one line of JSON, whatever the format of results. */
+    public static void error(PrintWriter err, AgentException error) {
+        ErrorReply reply = ErrorReply.of(error);
+        machine(err, OutputForm.JSON, reply.kind(), reply);
+    }
+
+    /** Writes each field of a result as a line of text, in the form {@code name: value}. */
+    public static void fields(PrintWriter out, Record result) {
+        Json.tree(result).getAsJsonObject().asMap().forEach((name, value) -> out.println(name + ": " + plain(value)));
+    }
+
+    private static void print(PrintWriter out, OutputForm form, String kind, List<JsonObject> parts) {
         JsonObject json = new JsonObject();
         json.addProperty("apiVersion", Configuration.API_VERSION);
         json.addProperty("kind", kind);
-        Json.tree(value).getAsJsonObject().entrySet().forEach(entry -> json.add(entry.getKey(), entry.getValue()));
-        out.println(machine(form, json).stripTrailing());
+        parts.forEach(part -> part.asMap().forEach(json::add));
+        out.println(text(form, json).stripTrailing());
     }
 
-    /** Writes a node's JSON response in the requested format. */
-    public static void reply(PrintWriter out, OutputForm form, String kind, String reply) {
-        machine(out, form, kind, Json.read(reply, JsonObject.class));
-    }
-
-    private static String machine(OutputForm form, JsonObject value) {
+    private static String text(OutputForm form, JsonObject value) {
         if (form != OutputForm.YAML) {
             return Json.write(value);
         }

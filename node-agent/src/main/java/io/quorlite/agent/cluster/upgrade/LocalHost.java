@@ -99,6 +99,7 @@ final class LocalHost implements NodeHost {
         }
         String version = new AdminClient(new Endpoint.Local(folder.adminSocket()), null)
                 .get("/v1/node", NodeStatus.class, CALL_TIMEOUT)
+                .identity()
                 .version();
         NodeBinary binary = NodeBinary.of(process.get().pid(), version);
         Optional<InstalledService> service = InstalledService.of(folder);

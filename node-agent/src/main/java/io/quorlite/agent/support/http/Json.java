@@ -16,6 +16,7 @@ public final class Json {
     private static final Gson GSON = new GsonBuilder()
             .disableHtmlEscaping()
             .setLongSerializationPolicy(LongSerializationPolicy.STRING)
+            .registerTypeAdapterFactory(InliningAdapter.FACTORY)
             .create();
 
     private Json() {}
@@ -40,7 +41,7 @@ public final class Json {
                 throw malformed("the body is empty or null");
             }
             return value;
-        } catch (JsonParseException e) {
+        } catch (JsonParseException | NumberFormatException e) {
             throw malformed(String.valueOf(e.getMessage()));
         }
     }

@@ -38,34 +38,14 @@ class DatabaseSummaryTest {
 
     private static NodeStatus node(String name, DatabaseStatus database) {
         return new NodeStatus(
-                "",
-                "",
-                "",
-                "",
-                name,
-                "",
-                1,
-                "follower",
-                true,
-                null,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
+                new NodeStatus.Identity("", "", name, "", 1),
+                new NodeStatus.Raft("follower", true, null, 1),
+                new NodeStatus.Position(1, 1, 1, 1, 1),
+                new NodeStatus.Size(1, 1, 1),
                 List.of(),
                 null,
                 new NodeStatus.Addresses(List.of(), "", null),
                 List.of(),
-                null,
-                List.of(database),
-                null,
-                null,
-                null,
-                null);
+                new NodeStatus.Resources(null, List.of(database), null, null, null, null));
     }
 }

@@ -9,7 +9,9 @@ import io.quorlite.agent.admin.api.CreateTokenRequest;
 import io.quorlite.agent.admin.api.EventsCleanupRequest;
 import io.quorlite.agent.admin.api.EventsStep;
 import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.api.SettingList;
 import io.quorlite.agent.admin.api.StopCheck;
+import io.quorlite.agent.admin.api.TokenList;
 import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.cluster.join.JoinGrant;
 import io.quorlite.agent.cluster.join.JoinRequest;
@@ -18,6 +20,7 @@ import io.quorlite.agent.node.NodeRoutes;
 import io.quorlite.agent.observe.activity.Activity;
 import io.quorlite.agent.observe.activity.ClusterUsage;
 import io.quorlite.agent.support.http.ErrorReply;
+import io.quorlite.agent.support.http.Inlined;
 import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.RestoreProgress;
@@ -30,10 +33,10 @@ import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +97,14 @@ class OpenApiTest {
             entry("SettingChange", RunningConfiguration.Change.class),
             entry("SqlToken", SqlTokenRoutes.SqlTokenView.class),
             entry("SqlTokenList", SqlTokenRoutes.SqlTokenList.class),
+            entry("Compaction", AdminRoutes.Compaction.class),
+            entry("LeaderResult", MemberOperations.LeaderResult.class),
+            entry("MemberList", AdminRoutes.MemberList.class),
+            entry("MemberResult", MemberOperations.MemberResult.class),
+            entry("Renewal", CertificateOperations.Renewal.class),
+            entry("Revocation", CertificateOperations.Revocation.class),
+            entry("Settings", SettingList.class),
+            entry("TokenList", TokenList.class),
             entry("StopCheck", StopCheck.class),
             entry("UpgradeResult", UpgradeRoute.Finalized.class));
 
@@ -143,7 +154,7 @@ class OpenApiTest {
 
     private void assertRecord(Map<?, ?> schema, Class<?> type, boolean request) {
         Map<?, ?> properties = map(schema.get("properties"));
-        List<RecordComponent> components = Arrays.asList(type.getRecordComponents());
+        List<RecordComponent> components = wireFields(type).toList();
         assertThat(properties.keySet().stream().map(String::valueOf).toList())
                 .as("properties of %s", type.getName())
                 .containsExactlyInAnyOrderElementsOf(
@@ -159,6 +170,13 @@ class OpenApiTest {
                         .isEqualTo(!component.getAnnotatedType().isAnnotationPresent(Nullable.class));
             }
         }
+    }
+
+    private static Stream<RecordComponent> wireFields(Class<?> type) {
+        return Stream.of(type.getRecordComponents())
+                .flatMap(component -> Inlined.class.isAssignableFrom(component.getType())
+                        ? wireFields(component.getType())
+                        : Stream.of(component));
     }
 
     private void assertType(Map<?, ?> property, Type type, boolean request, String name) {

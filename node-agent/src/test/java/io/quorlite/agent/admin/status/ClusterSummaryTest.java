@@ -66,35 +66,16 @@ class ClusterSummaryTest {
 
     private NodeStatus status(long id, long leaderId, long applied, String end) {
         return new NodeStatus(
-                "node-agent/v1",
-                NodeStatus.KIND,
-                "c1f277aa00000000",
-                hex(id),
-                "n" + id,
-                "1.4.0",
-                4711,
-                id == leaderId ? "leader" : "follower",
-                leaderId != 0,
-                leaderId == 0 ? null : hex(leaderId),
-                7,
-                48_213,
-                1,
-                1_000,
-                applied,
-                1_000,
-                1_200_000_000L,
-                1_100_000_000L,
-                8_000_000_000L,
+                new NodeStatus.Identity("c1f277aa00000000", hex(id), "n" + id, "1.4.0", 4711),
+                new NodeStatus.Raft(
+                        id == leaderId ? "leader" : "follower", leaderId != 0, leaderId == 0 ? null : hex(leaderId), 7),
+                new NodeStatus.Position(48_213, 1, 1_000, applied, 1_000),
+                new NodeStatus.Size(1_200_000_000L, 1_100_000_000L, 8_000_000_000L),
                 alarms,
                 end,
                 new NodeStatus.Addresses(List.of(), "", adminAddress),
                 id == leaderId ? progress : List.of(),
-                disk,
-                null,
-                sqlRoom,
-                index,
-                null,
-                impairments);
+                new NodeStatus.Resources(disk, null, sqlRoom, index, null, impairments));
     }
 
     /** Returns the codes and texts of the warnings about three voters with these heaps, of which n3 is an arbiter. */

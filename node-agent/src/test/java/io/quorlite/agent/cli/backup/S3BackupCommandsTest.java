@@ -3,6 +3,7 @@ package io.quorlite.agent.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.format.Packing;
 import io.quorlite.agent.data.backup.format.TestPacking;
 import io.quorlite.agent.data.backup.targets.BackupTarget;
@@ -121,7 +122,7 @@ class S3BackupCommandsTest {
         new Random(1).nextBytes(noise);
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
-            String cluster = BackupCommand.hex(store.status().clusterId()).substring(0, 8);
+            String cluster = LeafIdentity.hex(store.status().clusterId()).substring(0, 8);
             for (int day = 1; day <= 5; day++) {
                 Bytes value = Bytes.utf8(day == 1 ? Base64.getEncoder().encodeToString(noise) : "value");
                 store.put(Op.Put.of(Bytes.utf8("key" + day), value)).get(30, TimeUnit.SECONDS);

@@ -2,7 +2,6 @@ package io.quorlite.agent.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import java.io.PrintWriter;
@@ -32,8 +31,16 @@ class ProgressLinesTest {
 
     @Test
     void jsonKeepsItsReleasedFieldsOnATerminal() {
-        assertThat(JsonParser.parseString(transfer(OutputForm.JSON, true)))
-                .isEqualTo(JsonParser.parseString("{type: progress, phase: snapshot, done: '300', total: '900'}"));
+        assertThat(transfer(OutputForm.JSON, true))
+                .isEqualTo("{\"type\":\"progress\",\"phase\":\"snapshot\",\"done\":\"300\",\"total\":\"900\"}\n");
+    }
+
+    @Test
+    void completedStepKeepsItsReleasedFields() {
+        StringWriter out = new StringWriter();
+        new ProgressLines(OutputForm.JSON, new PrintWriter(out)).done("backup made", "backup created", "revision 7");
+
+        assertThat(out).hasToString("{\"type\":\"done\",\"phase\":\"backup made\",\"text\":\"revision 7\"}\n");
     }
 
     @Test
