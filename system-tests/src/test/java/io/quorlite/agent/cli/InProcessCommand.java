@@ -4,9 +4,13 @@ import io.quorlite.faults.CommandResult;
 import io.quorlite.systemtests.fixture.Launcher;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * A {@code node-agent} command that runs in the test's JVM, which saves about half a second of CPU for starting another JVM. A node that
@@ -28,6 +32,23 @@ public final class InProcessCommand {
 
     public static boolean supports(String command) {
         return SUPPORTED.contains(command);
+    }
+
+    /** Returns the full names of all visible commands that have no subcommands, such as {@code backup create}. */
+    public static List<String> leafCommands() {
+        return leaves(CommandLines.create(Map.of()).getCommandSpec())
+                .map(command -> command.qualifiedName().split(" ", 2)[1])
+                .toList();
+    }
+
+    private static Stream<CommandSpec> leaves(CommandSpec command) {
+        if (command.subcommands().isEmpty()) {
+            return Stream.of(command);
+        }
+        return command.subcommands().values().stream()
+                .map(CommandLine::getCommandSpec)
+                .filter(each -> !each.usageMessage().hidden())
+                .flatMap(InProcessCommand::leaves);
     }
 
     /**

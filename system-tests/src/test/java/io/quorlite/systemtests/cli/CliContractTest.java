@@ -3,30 +3,63 @@ package io.quorlite.systemtests.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import io.quorlite.agent.cli.InProcessCommand;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.etcd.EtcdServer;
+import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.cluster.Commands;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.Op;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
+import io.quorlite.systemtests.fixture.EtcdClients;
+import io.quorlite.systemtests.fixture.GoldenJson;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The CLI contract for scripts: every command's JSON output has a {@code kind}, and a running node applies new
+ * The CLI contract for scripts: every command's JSON output equals the golden file {@code json/commands.txt}, and a running node applies new
  * settings.
  */
 @Full
 @RealTime
 class CliContractTest {
+    /** The commands that this test does not run. {@code EtcdRunbookTest} has the golden file of {@code recover to-etcd}. */
+    private static final Set<String> NOT_RUN = Set.of(
+            "recover to-etcd",
+            // needs an earlier release, and prints the same record as upgrade run
+            "upgrade rollback",
+            // these print no JSON result
+            "completion",
+            "demo",
+            "docs",
+            "help",
+            "run");
+
+    /** The commands that depend on the launcher or on the process that runs them. */
+    private static final Set<String> AS_PROCESS = Set.of("install", "sysinfo", "upgrade run");
+
+    private final List<String> commands = InProcessCommand.leafCommands();
+    private final Set<String> commandsRun = new HashSet<>();
+    private GoldenJson golden;
     private AgentCluster cluster;
     private AgentNode n1;
 
@@ -34,6 +67,7 @@ class CliContractTest {
     void start() throws Exception {
         cluster = AgentCluster.create();
         n1 = cluster.node(1);
+        golden = new GoldenJson("commands.txt", cluster.folder());
     }
 
     @AfterEach
@@ -42,88 +76,210 @@ class CliContractTest {
     }
 
     @Test
-    void everyCommandsJsonOutputHasKindAndApiVersion() throws Exception {
-        is("NewCluster", 0, "init", "--name", "n1", "--advertise", n1.address());
+    void everyCommandsJsonOutputEqualsGoldenFile() throws Exception {
+        json("init --name n1 --advertise " + n1.address());
+        checkMigration();
         checkQueryCommands();
         checkMutatingCommands();
+        checkSql();
+        checkBackups();
+        checkRestores();
         checkQuotas();
         checkLiveSettings();
+        checkContinuousBackup();
+        checkMembership();
+        checkCertificates();
         checkLifecycleCommands();
+
+        golden.verify();
+        commandsRun.addAll(NOT_RUN);
+        assertThat(commandsRun).containsAll(commands);
+    }
+
+    /** Imports two keys from a store in this JVM, and exports them to another. */
+    private void checkMigration() throws Exception {
+        Path socket = cluster.folder().resolve("other.sock");
+        try (Datastore store =
+                Datastore.open(DatastoreConfig.inDirectory(cluster.folder().resolve("other")))) {
+            EtcdServer server = EtcdServer.start(
+                    store,
+                    EtcdServerConfig.builder()
+                            .listen(UnixDomainSocketAddress.of(socket))
+                            .build());
+            try {
+                store.put(Op.Put.of(Bytes.utf8("/app/a"), Bytes.utf8("1"))).join();
+                store.put(Op.Put.of(Bytes.utf8("/app/b"), Bytes.utf8("2"))).join();
+                json("import --dry-run --from unix://" + socket);
+                json("import --from unix://" + socket);
+                EtcdClients.put(n1.channel(), "/registry/events/demo/e1", "{\"apiVersion\":\"v1\",\"kind\":\"Event\"}");
+                json("export --dry-run --prefix /registry/ --to unix://" + socket);
+                json("export --prefix /registry/ --to unix://" + socket);
+            } finally {
+                server.stop();
+            }
+        }
     }
 
     private void checkQueryCommands() throws Exception {
-        JsonObject status = is("ClusterStatus", 0, "status");
-        assertThat(status.keySet())
-                .contains("clusterId", "ha", "faultTolerance", "quorum", "leader", "term", "revision", "members");
-        assertThat(status.get("revision").getAsJsonPrimitive().isString())
-                .as("64-bit numbers are strings")
-                .isTrue();
-        is("MemberList", 0, "members");
-        is("TokenList", 0, "token", "list");
-        is("Certificates", 0, "certs", "status");
-        is("Configuration", 0, "config", "show");
-        is("Configuration", 0, "config", "show", "--origin");
-        is("Configuration", 0, "config", "default");
-        is("ConfigurationCheck", 0, "config", "validate");
-        is("Version", 0, "version");
-        is("Service", 0, "install", "--dry-run", "--init-system", "systemd");
-        CommandResult sysinfo = n1.run("sysinfo", "-o", "json");
-        assertThat(sysinfo.out()).as(sysinfo.all()).contains("\"kind\":\"HostReport\"");
-        assertThat(error(5, "leave", "--yes").get("code").getAsString()).isEqualTo("ONLY_COPY");
+        json("status");
+        json("members");
+        json("top --once", "nodes", "users", "addresses", "prefixes", "namespaces", "space");
+        json("ui --timeout 1ms", "address");
+        json("kv get /app/a");
+        json("kv list /app/");
+        json("kv storage-versions");
+        json("config show", "settings");
+        assertThat(json("config show --origin", "settings")
+                        .getAsJsonObject("settings")
+                        .get("tls.mode"))
+                .hasToString("{\"text\":\"auto\",\"origin\":\"" + n1.directory() + "/config.yaml\"}");
+        assertThat(json("config default", "settings")
+                        .getAsJsonObject("settings")
+                        .get("log.level"))
+                .hasToString("\"info\"");
+        json("config validate");
+        json("version");
+        json("install --dry-run --init-system systemd");
+        json("uninstall --dry-run");
+        json("upgrade");
+        json("upgrade finalize --yes");
+        json("upgrade run");
+        for (String report : List.of("sysinfo", "upgrade check")) { // the exit code depends on the host
+            golden.add(report, run(n1, report + " -o json").out());
+        }
+
+        error(5, "leave --yes");
         error(9, "init");
-        error(9, "recover", "inspect");
-        error(2, "remove-node", "nobody", "--yes");
-        error(6, "join", "nat1_nonsense");
+        error(9, "recover inspect");
+        error(2, "remove-node nobody --yes");
+        error(6, "join nat1_nonsense");
     }
 
     private void checkMutatingCommands() throws Exception {
-        JsonObject token = is("Token", 0, "add-node");
-        is("TokenInspection", 0, "token", "inspect", token.get("token").getAsString());
-        is("TokenRevocation", 0, "token", "revoke", token.get("id").getAsString());
-        is("MemberChange", 0, "weight", "n1", "3");
-        is("MemberChange", 0, "promote", "n1");
-        is("LeaderChange", 0, "move-leader", "n1");
-        is("EventsCleanup", 0, "events", "clean", "--dry-run");
-        is("EventsCleanup", 0, "events", "clean", "--yes");
-        is("Compaction", 0, "compact");
-        is("Defragmentation", 0, "defrag");
-        is("CertificateRenewal", 0, "certs", "renew");
-        String backup = n1.directory().resolveSibling("backup.db").toString();
-        is("Backup", 0, "backup", "create", "-f", backup);
-        is("Backup", 0, "backup", "verify", backup);
-        is("Backup", 0, "backup", "create", "--format", "etcd", "-f", backup + ".etcd");
-        is("Backups", 0, "backup", "list", cluster.folder().toString());
-        error(9, "backup", "create", "-f", backup);
-        error(2, "backup", "create", "-f", backup + "/nowhere");
-        Files.copy(Path.of(backup), Path.of(backup).resolveSibling("again.db"));
-        Files.writeString(Path.of(backup), "no backup");
-        error(11, "backup", "verify", backup);
-        String monitoring = cluster.folder().resolve("monitoring").toString();
-        is("Monitoring", 0, "monitoring", "export", "--dir", monitoring);
-        is("Monitoring", 0, "monitoring", "export", "--dir", monitoring);
-        String bundle = cluster.folder().resolve("bundle.tar.gz").toString();
-        is("SupportBundle", 0, "inspect", "-f", bundle);
-        error(9, "inspect", "-f", bundle);
-        error(2, "inspect", "-f", bundle + "/nowhere");
+        JsonObject token = json("add-node --name n9 --description spare", "id");
+        String id = token.get("id").getAsString();
+        golden.mask(id);
+        json("token inspect " + token.get("token").getAsString());
+        json("token list");
+        json("token revoke " + id);
+        json("weight n1 3");
+        json("promote n1");
+        json("move-leader n1");
+        json("move-leader --any-domain");
+        json("events clean --dry-run");
+        long revision = json("events clean --yes").get("revision").getAsLong();
+        json("kv watch --seconds 2 --from " + (revision + 1));
+        json("compact");
+        json("defrag");
+        json("monitoring export --dir " + path("monitoring"), "job");
+        json("monitoring export --dir " + path("monitoring"), "job");
+        json("inspect -f " + path("bundle.tar.gz"));
+        error(9, "inspect -f " + path("bundle.tar.gz"));
+        error(2, "inspect -f " + path("bundle.tar.gz/nowhere"));
         error(5, "drain");
-        error(5, "demote", "n1");
+        error(5, "demote n1");
+    }
+
+    private void checkSql() throws Exception {
+        try (Connection file = DriverManager.getConnection("jdbc:sqlite:" + path("shop.sqlite"));
+                Statement statement = file.createStatement()) {
+            statement.execute("CREATE TABLE orders AS SELECT 7 AS id");
+        }
+        json("sql import " + path("shop.sqlite") + " shop");
+        json("sql import " + path("shop.sqlite") + " spare");
+        json("sql list");
+        json("sql export shop " + path("exported.sqlite"));
+        String id =
+                json("sql token create shop --ttl 1h", "id", "token").get("id").getAsString();
+        golden.mask(id);
+        json("sql token list");
+        json("sql token revoke " + id);
+    }
+
+    private void checkBackups() throws Exception {
+        String backups =
+                Files.createDirectory(cluster.folder().resolve("backups")).toString();
+        json("backup create -f " + backups + "/a.db");
+        EtcdClients.put(n1.channel(), "/later", "makes the next backup the newer one");
+        json("backup create --without spare --compress -f " + backups + "/b.db.zst");
+        json("backup verify " + backups + "/a.db");
+        json("backup create --format etcd -f " + path("snapshot.etcd"));
+        json("backup verify " + path("snapshot.etcd"));
+        json("backup list " + backups);
+        json("backup prune --all --keep 1 --dry-run " + backups);
+        json("backup schedule off", "status");
+        error(9, "backup create -f " + backups + "/a.db");
+        error(2, "backup create -f " + backups + "/a.db/nowhere");
+        Files.move(Path.of(backups, "a.db"), Path.of(path("backup.db")));
+        Files.write(
+                Path.of(backups, "b.db.zst"), Arrays.copyOf(Files.readAllBytes(Path.of(backups, "b.db.zst")), 2_000));
+        error(11, "backup verify " + backups + "/b.db.zst");
+        golden.add(
+                "backup list", exits(n1, 11, "backup list -o json " + backups).out(), "problem");
+        golden.addText(
+                "backup prune -o yaml",
+                exits(n1, 0, "backup prune --keep 1 -o yaml " + backups).out());
+        json("sql drop spare --yes");
+    }
+
+    private void checkRestores() throws Exception {
+        EtcdClients.put(n1.channel(), "/app/a", "changed");
+        EtcdClients.put(n1.channel(), "/app/c", "new");
+        String part = "restore " + path("backup.db") + " --prefix /app/ --database spare";
+        json(part + " --dry-run");
+        json(part + " --yes --undo-dir " + cluster.folder());
+        json("restore " + path("backup.db") + " --dry-run --bump-revision 10000000");
+        json("restore " + path("snapshot.etcd") + " --dry-run --bump-revision 10000000 --other-cluster");
+        json("restore " + path("backup.db") + " --yes --bump-revision 10000000");
+    }
+
+    private void checkContinuousBackup() throws Exception {
+        String target =
+                Files.createDirectory(cluster.folder().resolve("continuous")).toString();
+        json("config set backup.continuous.interval=1s backup.continuous.target=" + target);
+        Waiting.until(
+                "the first upload",
+                Duration.ofSeconds(60),
+                () -> run(n1, "backup list -o json " + target).out().contains("\"continuous\":"));
+        json("backup list " + target, "backups");
+        json("backup drill", "segments", "millis");
+        n1.ok("config", "set", "backup.continuous.target=");
+    }
+
+    private void checkMembership() throws Exception {
+        AgentNode n2 = cluster.node(2);
+        String join = "join " + n1.token("--role", "standby") + " --name n2 --advertise " + n2.address();
+        json(n2, join + " --dry-run", "tokenId");
+        json(n2, join + " --wait none");
+        json(n2, join);
+        json("demote n2");
+        json("drain n2");
+        json("undrain n2");
+        json(n2, "leave --yes");
+        json("remove-node n2 --yes");
+    }
+
+    private void checkCertificates() throws Exception {
+        json("certs status", "certificates");
+        json("certs renew");
+        json("certs issue app --dir " + path("app"));
+        json("certs revoke app --yes");
     }
 
     private void checkQuotas() throws Exception {
         String prefix = "/a b+&\\xff/";
-        is("QuotaList", 0, "quota", "set", prefix, "--bytes", "1TiB", "--keys", "5");
-        is("QuotaList", 0, "quota", "set", prefix, "--keys", "none", "--writes-per-second", "7");
-        JsonObject list = is("QuotaList", 0, "quota", "list");
-        JsonObject quota = list.getAsJsonArray("quotas").get(0).getAsJsonObject();
-        assertThat(List.of("prefix", "bytes", "keys", "writesPerSecond"))
-                .map(field -> quota.get(field).getAsString())
-                .containsExactly(prefix, Long.toString(1L << 40), "0", "7");
+        n1.ok("quota", "set", prefix, "--bytes", "1TiB", "--keys", "5");
+        n1.ok("quota", "set", prefix, "--keys", "none", "--writes-per-second", "7");
+        JsonObject list = json("quota list");
+        assertThat(list.get("quotas").toString()).contains("\"bytes\":\"" + (1L << 40) + "\"");
         assertThat(list.get("warnings").toString()).contains("storage.quotaBytes");
-        error(2, "quota", "set", prefix, "--keys", "0");
-        error(2, "quota", "set", "", "--keys", "1");
-        error(2, "quota", "set", "/other/", "--keys", "none");
-        is("QuotaList", 0, "quota", "remove", prefix);
+        n1.ok("quota", "remove", prefix);
         assertThat(n1.exits(2, "quota", "remove", prefix).err()).contains("node-agent quota list --data-dir");
+        json("quota set /app/ --keys 5");
+        error(2, "quota set /app/ --keys 0");
+        n1.exits(2, "quota", "set", "", "--keys", "1");
+        error(2, "quota set /other/ --keys none");
+        json("quota remove /app/");
     }
 
     private void checkLiveSettings() throws Exception {
@@ -134,12 +290,12 @@ class CliContractTest {
                         "raft.electionTimeout = 700ms: needs restart: node-agent");
         assertThat(n1.status().get("quotaBytes").getAsLong()).isEqualTo(1L << 30);
         assertThat(n1.ok("config", "show", "--origin").out()).contains("90-set.yaml");
-        is("ConfigurationChange", 0, "config", "set", "log.level=debug");
-        assertThat(error(2, "config", "set", "log.level=loud").get("message").getAsString())
+        json("config set log.level=debug");
+        assertThat(error(2, "config set log.level=loud").get("message").getAsString())
                 .contains("error, warn, info, debug or trace");
-        assertThat(error(2, "config", "set", "log.levle=debug").get("message").getAsString())
+        assertThat(error(2, "config set log.levle=debug").get("message").getAsString())
                 .contains("did you mean 'log.level'?");
-        error(2, "config", "set", "name=n2");
+        error(2, "config set name=n2");
         assertThat(n1.ok("config", "show").out())
                 .as("what was refused is not kept")
                 .contains("level: debug");
@@ -181,47 +337,53 @@ class CliContractTest {
     }
 
     private void checkLifecycleCommands() throws Exception {
-        is("NodeProcess", 0, "start");
-        is("NodeProcess", 0, "stop");
-        is("Replica", 0, "recover", "inspect");
+        json("start");
+        json("restart");
+        json("stop");
+        json("recover inspect");
         error(3, "status");
-        error(5, "recover", "force-single");
-        Path backup = n1.directory().resolveSibling("again.db");
-        is("Restoration", 0, "restore", backup.toString(), "--dry-run");
-        is("Restoration", 0, "restore", backup.toString(), "--yes");
-        is("NodeProcess", 0, "stop");
-        is("Reset", 0, "reset", "--yes");
+        json("recover set-addresses n1=" + n1.address() + ":2390");
+        error(5, "recover force-single");
+        json("recover force-single --i-accept-data-loss");
+        json("stop");
+        json("restore " + path("backup.db") + " --dry-run --bump-revision 50000000");
+        json("restore " + path("backup.db") + " --yes --bump-revision 50000000");
+        json("certs rotate-ca --yes", "authorities", "certificates");
+        json("stop");
+        json("reset --yes");
     }
 
-    private JsonObject is(String kind, int exitCode, String... command) throws Exception {
-        JsonObject result = kind(exitCode, command);
-        assertThat(result.get("kind").getAsString())
-                .as(String.join(" ", command))
-                .isEqualTo(kind);
-        assertThat(result.get("apiVersion").getAsString()).isEqualTo("node-agent/v1");
-        return result;
+    private String path(String name) {
+        return cluster.folder().resolve(name).toString();
     }
 
-    /** Runs a command and parses its last output line, which holds the result. */
-    private JsonObject kind(int exitCode, String... command) throws Exception {
-        CommandResult done = n1.exits(exitCode, json(command));
-        assertThat(done.out().lines().toList()).as(String.join(" ", command)).isNotEmpty();
-        List<String> lines = done.out().lines().toList();
-        return JsonParser.parseString(lines.get(lines.size() - 1)).getAsJsonObject();
+    private JsonObject json(String line, String... volatileFields) throws Exception {
+        return json(n1, line, volatileFields);
     }
 
-    private JsonObject error(int exitCode, String... command) throws Exception {
-        CommandResult done = n1.exits(exitCode, json(command));
-        JsonObject error = JsonParser.parseString(done.err()).getAsJsonObject();
-        assertThat(error.get("kind").getAsString()).isEqualTo("Error");
-        assertThat(error.get("exitCode").getAsInt()).isEqualTo(exitCode);
-        assertThat(error.get("message").getAsString()).isNotEmpty();
-        return error;
+    /** Runs a command that succeeds, and adds its result to the transcript. */
+    private JsonObject json(AgentNode node, String line, String... volatileFields) throws Exception {
+        return golden.add(line, exits(node, 0, line + " -o json").out(), volatileFields);
     }
 
-    private static String[] json(String... command) {
-        List<String> all = new ArrayList<>(List.of(command));
-        all.addAll(List.of("-o", "json"));
-        return all.toArray(String[]::new);
+    private JsonObject error(int exitCode, String line) throws Exception {
+        String err = exits(n1, exitCode, line + " -o json").err();
+        assertThat(err).hasLineCount(1);
+        return golden.add(line, err);
+    }
+
+    private CommandResult exits(AgentNode node, int exitCode, String line) throws Exception {
+        return run(node, line).expect(exitCode, line + node.log());
+    }
+
+    private CommandResult run(AgentNode node, String line) throws Exception {
+        String command = commands.stream()
+                .filter(name -> (line + " ").startsWith(name + " "))
+                .findFirst()
+                .orElse("");
+        commandsRun.add(command);
+        return AS_PROCESS.contains(command)
+                ? node.run(line.split(" "))
+                : InProcessCommand.run(Map.of(), (line + " --data-dir " + node.directory()).split(" "));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.internal.support.FileTrees;
+import io.quorlite.systemtests.fixture.GoldenJson;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -83,9 +84,12 @@ class EtcdRunbookTest {
 
             member.etcdctl("put key discarded");
             member.stop();
-            member.agent(0, "recover to-etcd --yes --data=takeover");
+            GoldenJson golden = new GoldenJson("to-etcd.txt", folder);
+            String back = "recover to-etcd --yes --data=takeover -o json";
+            golden.add(back, member.agent(0, back));
             member.asRealEtcd(true).start().awaitReady();
             assertThat(value(member)).isEqualTo("before");
+            golden.verify();
         }
     }
 }
