@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -39,7 +40,7 @@ final class Sbom {
      * Writes the SBOM.
      *
      * @param args Maven's dependency list; the archive's root directory; the POM of the repackaged Raft library; the
-     *     output file
+     *     output file; the modules of another JDK from which the runtime was linked, or an empty string
      */
     public static void main(String[] args) throws Exception {
         JsonObject bill = new Gson().fromJson(Files.readString(Path.of(args[0])), JsonObject.class);
@@ -47,8 +48,9 @@ final class Sbom {
         subject.addProperty("type", "application");
         Sbom sbom = new Sbom(bill.getAsJsonArray("components"), Path.of(args[1], "lib"));
         sbom.compareWithFiles();
+        sbom.removeRegistries();
         sbom.addContents(Files.readString(Path.of(args[2])));
-        sbom.addRuntime();
+        sbom.addRuntime(Path.of(args[1], "runtime/release"), args[4].isEmpty());
         Gson gson = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
         Files.writeString(Path.of(args[3]), gson.toJson(bill) + "\n");
     }
@@ -91,6 +93,19 @@ final class Sbom {
         sha256.addProperty("content", hash);
         hashes.add(sha256);
         component.add("hashes", hashes);
+    }
+
+    /** Removes the addresses of the registries to which the dependencies were uploaded. Scanners use the package URL. */
+    private void removeRegistries() {
+        for (JsonElement component : components) {
+            JsonArray references = component.getAsJsonObject().getAsJsonArray("externalReferences");
+            if (references != null) {
+                references
+                        .asList()
+                        .removeIf(reference ->
+                                text(reference.getAsJsonObject(), "type").startsWith("distribution"));
+            }
+        }
     }
 
     /** Adds the components that are shaded into or bundled with other JARs, which scanners would otherwise miss. */
@@ -144,15 +159,25 @@ final class Sbom {
         return versions.getProperty("netty-common.version");
     }
 
-    private void addRuntime() {
-        String version = System.getProperty("java.version");
+    /**
+     * Adds the bundled Java runtime.
+     *
+     * @param release the runtime's file {@code release}, which names neither the vendor nor the build
+     * @param ofThisJdk whether the runtime was linked from the modules of the running JDK
+     */
+    private void addRuntime(Path release, boolean ofThisJdk) throws IOException {
+        Properties properties = new Properties();
+        properties.load(new StringReader(Files.readString(release)));
+        String version = properties.getProperty("JAVA_VERSION").replace("\"", "");
         JsonObject runtime = component(
                 "platform",
                 "OpenJDK",
-                System.getProperty("java.runtime.version"),
+                ofThisJdk ? System.getProperty("java.runtime.version") : version,
                 "expression",
                 new JsonPrimitive("GPL-2.0-only WITH Classpath-exception-2.0"));
-        runtime.addProperty("publisher", System.getProperty("java.vendor"));
+        if (ofThisJdk) {
+            runtime.addProperty("publisher", System.getProperty("java.vendor"));
+        }
         runtime.addProperty("cpe", "cpe:2.3:a:oracle:openjdk:" + version + ":*:*:*:*:*:*:*");
         components.add(runtime);
     }
