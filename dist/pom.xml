@@ -18,6 +18,7 @@
     <dist.jdk/>
     <!-- to build for another CPU: the jmods directory of a JDK for that CPU -->
     <dist.jmods/>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
@@ -40,6 +41,7 @@
               <outputFormat>json</outputFormat>
               <outputName>dependencies</outputName>
               <skipAttach>true</skipAttach>
+              <skipNotDeployed>false</skipNotDeployed>
             </configuration>
           </execution>
         </executions>

@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.quorlite.agent</module.name>
+    <maven.deploy.skip>true</maven.deploy.skip> <!-- published in the release archive, not as a library -->
     <test.forks>4</test.forks>
   </properties>
 
