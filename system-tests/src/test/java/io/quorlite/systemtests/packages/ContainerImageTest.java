@@ -48,8 +48,15 @@ class ContainerImageTest {
     @Test
     void runsNodeWithReadOnlyRootAndUnknownUser() throws Exception {
         Path archive = archive();
-        assumeTrue(System.getProperty("user.name").equals("root"), "running a container needs root");
         UnpackedImage image = UnpackedImage.of(archive, folder);
+        assertRunsNode(image, folder);
+        assertLicensesAreIncluded(image.root());
+        assertReproducible(archive, image);
+    }
+
+    /** Runs a node and commands from {@code image}, with a volume in {@code folder}. Skips the test without root. */
+    static void assertRunsNode(UnpackedImage image, Path folder) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "running a container needs root");
         Path volume = Files.createDirectory(folder.resolve("volume"));
         Files.setAttribute(volume, "unix:uid", Container.USER);
         Isolation isolation = isolation(image, volume);
@@ -80,8 +87,7 @@ class ContainerImageTest {
                     () -> !node.isAlive() || node.output().contains("ready to serve client requests"));
             assertThat(node.isAlive()).as(node.output()).isTrue();
             assertThat(putAndGet(ports[0], "greeting", "hello")).isEqualTo("hello");
-            CommandResult read =
-                    run(isolation, image, volume, "node-agent", "kv", "get", "greeting", "--data-dir", ".");
+            CommandResult read = run(isolation, image, volume, "quorlite", "kv", "get", "greeting", "--data-dir", ".");
             assertThat(read.out()).isEqualTo("hello");
 
             CommandResult tools = run(
@@ -108,9 +114,6 @@ class ContainerImageTest {
             assertThat(volume.resolve("run/pid")).as("left by an unclean stop").doesNotExist();
             assertThat(stopped.out()).doesNotContain("Exception", "not found", "Read-only");
         }
-
-        assertLicensesAreIncluded(image.root());
-        assertReproducible(archive, image);
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The arm64 release archive from {@code .ci/build-arm64}, unpacked and run by QEMU's user-mode emulator. The runtime's two executables
+ * An arm64 release archive, unpacked and run by QEMU's user-mode emulator. The runtime's two executables
  * are replaced by scripts that start the emulator, so the host needs no {@code binfmt_misc} handler.
  */
 final class EmulatedArchive {
@@ -35,17 +35,22 @@ final class EmulatedArchive {
         this.tree = tree;
     }
 
-    /** Unpacks the archive into an empty directory. Skips the test if the archive, the emulator or the C library is missing. */
+    /** Unpacks the archive that {@code .ci/build-arm64} has built into an empty directory. */
     static EmulatedArchive unpack(Path tree) throws IOException, InterruptedException {
-        for (Path part : List.of(ARCHIVE, EMULATOR, LIBRARIES)) {
+        return unpack(ARCHIVE, tree);
+    }
+
+    /** Unpacks an archive into an empty directory. Skips the test if the archive, the emulator or the C library is missing. */
+    static EmulatedArchive unpack(Path archive, Path tree) throws IOException, InterruptedException {
+        for (Path part : List.of(archive, EMULATOR, LIBRARIES)) {
             assumeTrue(
                     Files.exists(part),
                     part + " is missing; run .ci/build-arm64, which needs Debian on x86-64 and a JDK 25");
         }
         RunningCommand.start(
-                        Path.of("tar"), tree, Map.of(), "-xf", ARCHIVE.toString(), "--strip-components=1", "-C" + tree)
+                        Path.of("tar"), tree, Map.of(), "-xf", archive.toString(), "--strip-components=1", "-C" + tree)
                 .await(COMMAND_SECONDS)
-                .expect(AgentNode.OK, "unpack " + ARCHIVE);
+                .expect(AgentNode.OK, "unpack " + archive);
         emulate(
                 tree.resolve("runtime/bin/java"),
                 "-XX:TieredStopAtLevel=1"); // an emulated C2 would occupy a core throughout
@@ -65,12 +70,12 @@ final class EmulatedArchive {
     }
 
     /** Runs a command of the archive, which must succeed. A node that the command starts is emulated too. */
-    void ok(AgentNode node, String... arguments) throws IOException, InterruptedException {
+    CommandResult ok(AgentNode node, String... arguments) throws IOException, InterruptedException {
         // The default timeouts assume a node that starts in seconds.
         String[] line = Stream.concat(Stream.of(arguments), Stream.of("--timeout=" + COMMAND_SECONDS + "s"))
                 .toArray(String[]::new);
         CommandResult done = node.begin(tree.resolve("bin/node-agent"), line).await(COMMAND_SECONDS);
-        done.expect(AgentNode.OK, "arm64: " + String.join(" ", arguments) + node.log());
+        return done.expect(AgentNode.OK, "arm64: " + String.join(" ", arguments) + node.log());
     }
 
     /** Asserts that the node is emulated, and has loaded the archive's native libraries. Netty would fall back to NIO silently. */
