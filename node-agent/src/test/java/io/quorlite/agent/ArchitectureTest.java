@@ -48,12 +48,12 @@ class ArchitectureTest {
             sql.databases:      host.config sql.shell
             sql.kvsql:          data.keys sql.shell support.http support.kubernetes
             sql.shell:
-            support.demo:       admin host.config node
+            support.demo:       admin host.config node support.load
             support.error:
             support.http:
             support.kubernetes: support.http
+            support.load:
             support.records:
-            support.warmup:
             """;
 
     @ArchTest
@@ -72,7 +72,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheAdminServerAndEtcdClientsUseGrpc = noClasses()
             .that()
-            .resideOutsideOfPackages(packages("admin etcd data.migration support.warmup support.demo cluster.upgrade"))
+            .resideOutsideOfPackages(packages("admin etcd data.migration support.load support.demo cluster.upgrade"))
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.grpc..");

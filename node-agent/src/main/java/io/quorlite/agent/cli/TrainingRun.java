@@ -11,7 +11,7 @@ import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.Json;
-import io.quorlite.agent.support.warmup.EtcdCalls;
+import io.quorlite.agent.support.load.TrainingWorkload;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -77,7 +77,7 @@ final class TrainingRun {
     /**
      * Runs a standalone node and a cluster in this JVM, so that the JVM records their classes.
      *
-     * @param rounds the rounds of {@link io.quorlite.agent.support.warmup.OrdinaryCalls} that the cluster serves, so that the
+     * @param rounds the rounds of {@link TrainingWorkload#runRounds} that the cluster serves, so that the
      *     JVM can also record method profiles; 0 for no workload
      * @return false if any step failed; later steps run regardless
      */
@@ -134,7 +134,7 @@ final class TrainingRun {
         if (recordOnlyNodes) {
             executeOrThrow("warm-up", "--calls", Integer.toString(alone.clientPort()));
         } else {
-            EtcdCalls.make(HOST, alone.clientPort());
+            TrainingWorkload.callOnce(alone.clientPort());
         }
         call(List.of(alone), rounds / STANDALONE_ROUNDS_DIVISOR);
     }

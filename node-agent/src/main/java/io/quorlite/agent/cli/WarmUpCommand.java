@@ -2,8 +2,7 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.warmup.EtcdCalls;
-import io.quorlite.agent.support.warmup.OrdinaryCalls;
+import io.quorlite.agent.support.load.TrainingWorkload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -70,9 +69,9 @@ final class WarmUpCommand extends AgentCommand {
             copySqliteLibrary(sqliteLibrary);
         }
         if (!calls.isEmpty() && rounds > 0) {
-            OrdinaryCalls.make("127.0.0.1", calls, pki, rounds);
+            TrainingWorkload.runRounds(calls, pki, rounds);
         } else if (!calls.isEmpty()) {
-            EtcdCalls.make("127.0.0.1", calls.get(0));
+            TrainingWorkload.callOnce(calls.get(0));
         }
         boolean succeeded = (rehearse == null || new TrainingRun(rehearse, false, err()).run(0))
                 && (nodes == null || new TrainingRun(nodes, true, err()).run(rounds))

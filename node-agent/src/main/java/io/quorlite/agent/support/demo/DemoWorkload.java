@@ -1,16 +1,16 @@
 package io.quorlite.agent.support.demo;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.quorlite.agent.support.load.LoadGenerator;
 import io.quorlite.etcd.proto.kv.KeyValue;
 import io.quorlite.etcd.proto.rpc.CompactionRequest;
-import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
-import io.quorlite.etcd.proto.rpc.RangeResponse;
+import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
 import io.quorlite.internal.support.DaemonThreads;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,14 +32,12 @@ public final class DemoWorkload implements AutoCloseable {
     private static final int KEYS = 5_000;
 
     private static final long PAUSE_MILLIS = 15; // leaves CPU time for the nodes and the browser
-    private static final long ATTEMPT_MILLIS = 2_000;
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
     private static final long READ_SECONDS = 60;
-    private static final int MESSAGE_BYTES_MAX = 16 << 20;
     private static final String PREFIX = "demo/";
     private static final String PREFIX_END = "demo0"; // '0' follows '/' in ASCII
 
-    private final List<ManagedChannel> channels = new ArrayList<>();
-    private final List<ReconnectingWatch> watches = new ArrayList<>();
+    private final List<LoadGenerator> generators = new ArrayList<>();
     private final AtomicLong missed = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
@@ -82,13 +80,7 @@ public final class DemoWorkload implements AutoCloseable {
     public static DemoWorkload begin(List<DemoNode> nodes) {
         DemoWorkload writes = new DemoWorkload();
         for (DemoNode node : nodes) {
-            ManagedChannel channel = NettyChannelBuilder.forTarget(node.endpoint())
-                    .usePlaintext()
-                    .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                    .build();
-            writes.channels.add(channel);
-            writes.watches.add(new ReconnectingWatch(
-                    channel, ByteString.copyFromUtf8(PREFIX), ByteString.copyFromUtf8(PREFIX_END)));
+            writes.generators.add(new LoadGenerator(node.endpoint(), InsecureChannelCredentials.create(), ATTEMPT_TIMEOUT));
         }
         for (int i = 0; i < CLIENTS; i++) {
             int client = i;
@@ -112,7 +104,7 @@ public final class DemoWorkload implements AutoCloseable {
         int node = client;
         for (long number = 0; !stopped; number++) {
             node = write(client, number, node);
-            checkReadAfterWrite(client, number, (int) ((node + number) % channels.size()));
+            checkReadAfterWrite(client, number, (int) ((node + number) % generators.size()));
             pause();
         }
     }
@@ -131,22 +123,21 @@ public final class DemoWorkload implements AutoCloseable {
         long startNanos = System.nanoTime();
         for (int node = first; !stopped; node++) {
             long begunNanos = System.nanoTime();
-            ManagedChannel channel = channels.get(node % channels.size());
+            LoadGenerator generator = generators.get(node % generators.size());
             try {
-                KVGrpc.KVBlockingStub keys =
-                        KVGrpc.newBlockingStub(channel).withDeadlineAfter(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS);
-                long revision = keys.put(put).getHeader().getRevision();
+                long revision = generator.kv().put(put).getHeader().getRevision();
                 acknowledged(client, startNanos, begunNanos);
-                watches.get(node % watches.size()).ensureOpen();
+                // a node's restart closes the watch, which exists only so that the watch metrics show activity
+                generator.watch(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(PREFIX)).setRangeEnd(ByteString.copyFromUtf8(PREFIX_END)));
                 if (client == 0 && number > 0 && number % KEYS == 0) {
                     // compact, so that the history does not grow without limit
-                    var unused = keys.compact(
+                    var unused = generator.kv().compact(
                             CompactionRequest.newBuilder().setRevision(revision).build());
                 }
                 return node;
             } catch (StatusRuntimeException e) {
                 // reconnect without backoff, because a killed node may restart at any time
-                channel.resetConnectBackoff();
+                generator.reconnect();
                 pause();
             }
         }
@@ -155,16 +146,13 @@ public final class DemoWorkload implements AutoCloseable {
 
     /** Checks that an acknowledged write is immediately visible on the given node. */
     private void checkReadAfterWrite(int client, long number, int node) {
-        ByteString key = key(client, number);
         try {
-            RangeResponse found = KVGrpc.newBlockingStub(channels.get(node))
-                    .withDeadlineAfter(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS)
-                    .range(RangeRequest.newBuilder().setKey(key).build());
-            if (found.getKvsCount() == 0 || number(found.getKvs(0)) < number) {
+            KeyValue found = generators.get(node).get(key(client, number));
+            if (found == null || number(found) < number) {
                 missed.incrementAndGet();
             }
         } catch (StatusRuntimeException e) {
-            channels.get(node).resetConnectBackoff(); // not a lost write: the node is down or the demo is ending
+            generators.get(node).reconnect(); // not a lost write: the node is down or the demo is ending
         }
     }
 
@@ -246,7 +234,7 @@ public final class DemoWorkload implements AutoCloseable {
         long[] found = new long[KEYS];
         Arrays.fill(found, -1);
         String own = PREFIX + client;
-        for (KeyValue one : KVGrpc.newBlockingStub(channels.get(node))
+        for (KeyValue one : generators.get(node).kv()
                 .withWaitForReady()
                 .withDeadlineAfter(READ_SECONDS, TimeUnit.SECONDS)
                 .range(RangeRequest.newBuilder()
@@ -263,7 +251,7 @@ public final class DemoWorkload implements AutoCloseable {
     @Override
     public void close() {
         stopped = true;
-        channels.forEach(ManagedChannel::shutdownNow);
+        generators.forEach(LoadGenerator::close);
         threads.forEach(Thread::interrupt);
     }
 }
