@@ -93,16 +93,6 @@ public final class RemoteDatabase implements SessionSource {
      * Returns a database that is reached through the Unix socket of a node on this host. The socket's file permissions
      * control access.
      *
-     * @param create whether to create the database if it does not exist
-     */
-    public static RemoteDatabase ofThisHost(UnixDomainSocketAddress socket, String database, boolean create)
-            throws SessionException {
-        return ofThisHost(socket, database, Map.of("create", String.valueOf(create)));
-    }
-
-    /**
-     * Returns a database that is reached through the Unix socket of a node on this host.
-     *
      * @param urlOptions the options of a JDBC URL, such as {@code create} and {@code connectTimeout}
      */
     public static RemoteDatabase ofThisHost(

@@ -1,7 +1,7 @@
 package io.quorlite.internal.backup;
 
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.internal.backup.checksum.ChecksumTrailer;
+import io.quorlite.internal.support.Sha256;
 import io.quorlite.mvcc.Bytes;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -20,7 +20,7 @@ public final class BackupChunkReader implements Closeable {
     private final InputStream in;
     private final String sha256;
     private final int chunkBytes;
-    private final MessageDigest digest = ChecksumTrailer.sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private long left;
 
     /**

@@ -92,14 +92,6 @@ public final class EtcdSnapshot {
     }
 
     /**
-     * Returns the revision, size and schema version of a verified etcd snapshot, as if it had been converted to a
-     * backup. Members check these values before an online restore.
-     */
-    public static BackupFacts facts(Verified verified) {
-        return new BackupFacts(0, verified.revision(), verified.bytes(), StoreFile.SCHEMA);
-    }
-
-    /**
      * Reads an etcd snapshot's revision and size, and estimates the heap that its key index needs. Members check these
      * values before an online restore. The estimate counts a key twice if the key was deleted and created again.
      */

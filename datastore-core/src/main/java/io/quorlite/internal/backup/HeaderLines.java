@@ -1,9 +1,8 @@
 package io.quorlite.internal.backup;
 
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.support.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -60,10 +59,6 @@ final class HeaderLines {
     }
 
     static String sha256(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError("SHA-256 is unavailable, although every JDK must provide it", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(bytes));
     }
 }

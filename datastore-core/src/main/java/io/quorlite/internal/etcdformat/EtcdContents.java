@@ -1,12 +1,12 @@
 package io.quorlite.internal.etcdformat;
 
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.support.Sha256;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -58,8 +58,8 @@ public record EtcdContents(
             if (index == null || index.length != Long.BYTES) {
                 throw new DamagedBackupException("the database has no consistent index");
             }
-            MessageDigest recent = sha256();
-            MessageDigest compacted = sha256();
+            MessageDigest recent = Sha256.newDigest();
+            MessageDigest compacted = Sha256.newDigest();
             long revision = data.history((at, kv) -> {
                 if (at.main() > data.compactRevision()) {
                     add(recent, EtcdRecords.revision(at, kv.isTombstone()));
@@ -111,14 +111,6 @@ public record EtcdContents(
     private static void add(MessageDigest digest, byte[] bytes) {
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
         digest.update(bytes);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
-        }
     }
 
     private static String text(byte[] bytes) {

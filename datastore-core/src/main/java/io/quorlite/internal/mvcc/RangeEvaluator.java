@@ -30,14 +30,6 @@ public final class RangeEvaluator {
     /**
      * Evaluates a range read while treating {@code current} as the store's newest revision, and passes the resulting
      * key-value pairs to {@code sink}.
-     */
-    public static <T> T range(KeySpace keys, Op.Range op, long current, RangeSink<T> sink) {
-        return range(keys, op, current, sink, ResultMemory.unlimited());
-    }
-
-    /**
-     * Evaluates a range read while treating {@code current} as the store's newest revision, and passes the resulting
-     * key-value pairs to {@code sink}.
      *
      * @param budget limits the memory of the rows that are buffered for sorting or filtering; {@code sink} must limit
      *     its own memory

@@ -1,5 +1,6 @@
 package io.quorlite.internal.support;
 
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
@@ -17,5 +18,10 @@ public final class Sha256 {
 
     public static byte[] of(byte[] bytes) {
         return newDigest().digest(bytes);
+    }
+
+    /** Returns the hash of a string's UTF-8 bytes. */
+    public static byte[] of(String text) {
+        return of(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -19,9 +19,7 @@ import picocli.CommandLine.Option;
  * {@code warm-up}: a hidden command that the launcher script calls to build the JVM's CDS archive or AOT cache. It runs
  * a short sample workload, so that the JVM records the classes that are used.
  */
-@Command(
-        name = "warm-up",
-        hidden = true)
+@Command(name = "warm-up", hidden = true)
 final class WarmUpCommand extends AgentCommand {
     @Option(
             names = "--rehearse",

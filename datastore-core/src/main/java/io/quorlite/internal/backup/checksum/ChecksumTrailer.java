@@ -2,6 +2,7 @@ package io.quorlite.internal.backup.checksum;
 
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -96,7 +96,7 @@ public final class ChecksumTrailer {
 
     /** Returns the SHA-256 of a file's first {@code length} bytes. */
     static byte[] hash(FileChannel channel, long length, Throttle throttle) throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         byte[] buffer = new byte[BUFFER_BYTES];
         channel.position(0);
         InputStream in = Channels.newInputStream(channel);
@@ -110,13 +110,5 @@ public final class ChecksumTrailer {
             throttle.step();
         }
         return digest.digest();
-    }
-
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("SHA-256 is unavailable, although every JDK must provide it", e);
-        }
     }
 }

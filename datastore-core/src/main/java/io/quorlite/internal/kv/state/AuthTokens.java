@@ -2,10 +2,8 @@ package io.quorlite.internal.kv.state;
 
 import io.quorlite.auth.Caller;
 import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.internal.support.Sha256;
 import io.quorlite.mvcc.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -64,11 +62,7 @@ public final class AuthTokens {
     }
 
     public static Bytes hash(String token) {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the JDK does not provide SHA-256", e);
-        }
+        return Bytes.wrap(Sha256.of(token));
     }
 
     public void add(Outcome.LoggedIn login) {

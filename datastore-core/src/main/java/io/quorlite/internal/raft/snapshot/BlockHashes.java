@@ -1,10 +1,9 @@
 package io.quorlite.internal.raft.snapshot;
 
+import io.quorlite.internal.support.Sha256;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -44,10 +43,6 @@ final class BlockHashes {
     private static byte[] hash(SnapshotBytes content, long offset, int length) throws IOException {
         ByteBuffer block = ByteBuffer.allocate(length);
         content.read(block, offset);
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(block.array());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is unavailable, although every JDK must provide it", e);
-        }
+        return Sha256.of(block.array());
     }
 }

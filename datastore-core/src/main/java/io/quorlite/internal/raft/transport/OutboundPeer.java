@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class OutboundPeer implements PeerConnection.Owner {
+    /** The timeout of a TCP connect, unless earlier connects have timed out. */
+    private static final int CONNECT_TIMEOUT_MILLIS = 500;
+
     private static final Logger LOG = LoggerFactory.getLogger(OutboundPeer.class);
 
     /** A connection that lasted longer than this is considered stable, and its loss resets the reconnect backoff. */
@@ -182,7 +185,7 @@ final class OutboundPeer implements PeerConnection.Owner {
                 .channel(EventLoops.clientChannel())
                 .option(ChannelOption.ALLOCATOR, loops.buffers().allocator())
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, config.connectTimeoutMillis() << timeouts)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS << timeouts)
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {

@@ -83,7 +83,7 @@ public class PeerTransport implements AutoCloseable {
                 new SynchronousQueue<>(),
                 DaemonThreads.named("peer-resolver-" + name));
         this.events = new PeerEvents(eventThread);
-        this.loops = PeerEventLoops.start(config.ioThreads(), "peer-io-" + name);
+        this.loops = PeerEventLoops.start("peer-io-" + name);
         this.eventLoop = loops.group().next();
         this.inbound = new InboundPeers(config, loops, sinks, events, admission, this::traffic);
     }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param frameBytesMax the maximum size of a frame in either direction, including its header
  * @param outboundBytesMax the maximum bytes queued per connection; further requests are rejected as overloaded
  * @param pendingCallsMax the maximum number of requests awaiting a response per connection
- * @param connectTimeoutMillis the TCP connect timeout
  * @param handshakeTimeoutMillis the timeout for the TLS handshake and the hello
  * @param silenceTimeoutMillis the approximate time without data from a peer after which the connection is replaced; an
  *     idle connection is pinged
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  *     failure
  * @param reconnectDelayMaxMillis the maximum backoff between attempts
  * @param refusedDelayMillis the backoff after a peer rejected us or was not the expected member
- * @param ioThreads the number of event loop threads
  * @param tls the mutual TLS settings; null for plain text
  * @param certificateCheckMillis the interval at which the certificates of open connections are checked again
  * @param port replaces {@code listen} and {@code tls}; null to use those
@@ -32,13 +30,11 @@ public record PeerTransportConfig(
         int frameBytesMax,
         long outboundBytesMax,
         int pendingCallsMax,
-        int connectTimeoutMillis,
         int handshakeTimeoutMillis,
         int silenceTimeoutMillis,
         int reconnectDelayMinMillis,
         int reconnectDelayMaxMillis,
         int refusedDelayMillis,
-        int ioThreads,
         @Nullable PeerTls tls,
         int certificateCheckMillis,
         @Nullable PeerPort port) {
@@ -50,13 +46,11 @@ public record PeerTransportConfig(
         requirePositive("frameBytesMax", frameBytesMax);
         requirePositive("outboundBytesMax", outboundBytesMax);
         requirePositive("pendingCallsMax", pendingCallsMax);
-        requirePositive("connectTimeoutMillis", connectTimeoutMillis);
         requirePositive("handshakeTimeoutMillis", handshakeTimeoutMillis);
         requirePositive("silenceTimeoutMillis", silenceTimeoutMillis);
         requirePositive("reconnectDelayMinMillis", reconnectDelayMinMillis);
         requirePositive("reconnectDelayMaxMillis", reconnectDelayMaxMillis);
         requirePositive("refusedDelayMillis", refusedDelayMillis);
-        requirePositive("ioThreads", ioThreads);
         requirePositive("certificateCheckMillis", certificateCheckMillis);
     }
 
@@ -88,14 +82,12 @@ public record PeerTransportConfig(
         private int frameBytesMax = 16 << 20;
         private long outboundBytesMax = 64 << 20;
         private int pendingCallsMax = 65_536;
-        private int connectTimeoutMillis = 500;
         // A newly started process on a busy machine needs seconds for its first handshake, and a retry is no faster.
         private int handshakeTimeoutMillis = 8_000;
         private int silenceTimeoutMillis = 2_000;
         private int reconnectDelayMinMillis = 20;
         private int reconnectDelayMaxMillis = 250;
         private int refusedDelayMillis = 2_000;
-        private int ioThreads = 1;
         private @Nullable PeerTls tls;
         private @Nullable PeerPort port;
         private int certificateCheckMillis = 2_000;
@@ -121,11 +113,6 @@ public record PeerTransportConfig(
             return this;
         }
 
-        public Builder connectTimeoutMillis(int millis) {
-            connectTimeoutMillis = millis;
-            return this;
-        }
-
         public Builder handshakeTimeoutMillis(int millis) {
             handshakeTimeoutMillis = millis;
             return this;
@@ -144,11 +131,6 @@ public record PeerTransportConfig(
 
         public Builder refusedDelayMillis(int millis) {
             refusedDelayMillis = millis;
-            return this;
-        }
-
-        public Builder ioThreads(int threads) {
-            ioThreads = threads;
             return this;
         }
 
@@ -179,13 +161,11 @@ public record PeerTransportConfig(
                     frameBytesMax,
                     outboundBytesMax,
                     pendingCallsMax,
-                    connectTimeoutMillis,
                     handshakeTimeoutMillis,
                     silenceTimeoutMillis,
                     reconnectDelayMinMillis,
                     reconnectDelayMaxMillis,
                     refusedDelayMillis,
-                    ioThreads,
                     tls,
                     certificateCheckMillis,
                     port);

@@ -1,7 +1,6 @@
 package io.quorlite.internal.sql.function;
 
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** SQLite's date and time functions. */
 public enum TimeFunction {
@@ -28,14 +27,5 @@ public enum TimeFunction {
     /** Returns the index of the time value argument. The arguments after it are modifiers. */
     int timeArgument() {
         return this == STRFTIME ? 1 : 0;
-    }
-
-    static @Nullable TimeFunction of(String sqlName) {
-        for (TimeFunction function : values()) {
-            if (function.sqlName().equals(sqlName)) {
-                return function;
-            }
-        }
-        return null;
     }
 }

@@ -1,10 +1,8 @@
 package io.quorlite.internal.storage.directory;
 
+import io.quorlite.internal.support.Sha256;
 import io.quorlite.replication.Member;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,12 +53,8 @@ final class StaticCluster {
     }
 
     private static long hash(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            long id = ByteBuffer.wrap(digest).getLong();
-            return id == 0 ? 1 : id;
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("SHA-256 is unavailable, although every JDK must provide it", e);
-        }
+        byte[] digest = Sha256.of(text);
+        long id = ByteBuffer.wrap(digest).getLong();
+        return id == 0 ? 1 : id;
     }
 }

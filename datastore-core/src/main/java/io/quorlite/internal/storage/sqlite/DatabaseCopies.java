@@ -184,29 +184,23 @@ public final class DatabaseCopies {
      * closes the connection.
      */
     public static Connection openForChange(Path copy) throws SQLException {
-        Connection connection = SqliteDatabase.connect(copy, "", false, SqliteDatabase.COPY_CACHE_KIB);
-        try (Statement statement = connection.createStatement()) {
-            // set this first, so that reading an existing WAL creates no shared-memory file
-            statement.execute("PRAGMA locking_mode = EXCLUSIVE");
-            statement.execute("PRAGMA journal_mode = MEMORY");
-            statement.execute("PRAGMA synchronous = OFF");
-            return connection;
-        } catch (SQLException | RuntimeException e) {
-            connection.close();
-            throw e;
-        }
+        return openExclusively(copy, "MEMORY", "OFF");
     }
 
     /**
      * Opens a copy for atomic, durable writes, for a file that cannot be recreated. The caller closes the connection.
      */
     public static Connection openDurably(Path copy) throws SQLException {
+        return openExclusively(copy, "DELETE", "FULL");
+    }
+
+    private static Connection openExclusively(Path copy, String journalMode, String synchronous) throws SQLException {
         Connection connection = SqliteDatabase.connect(copy, "", false, SqliteDatabase.COPY_CACHE_KIB);
         try (Statement statement = connection.createStatement()) {
             // set this first, so that reading an existing WAL creates no shared-memory file
             statement.execute("PRAGMA locking_mode = EXCLUSIVE");
-            statement.execute("PRAGMA journal_mode = DELETE");
-            statement.execute("PRAGMA synchronous = FULL");
+            statement.execute("PRAGMA journal_mode = " + journalMode);
+            statement.execute("PRAGMA synchronous = " + synchronous);
             return connection;
         } catch (SQLException | RuntimeException e) {
             connection.close();

@@ -232,10 +232,6 @@ public final class NodeSetup {
         return settings.getOrDefault(SettingKey.ADVERTISE_HOST, "");
     }
 
-    void put(SettingKey key, String text) {
-        settings.put(key, text);
-    }
-
     /** Returns the validated settings with which the node would start. */
     public NodeSettings node() {
         Configuration configuration = Configuration.load(settings, Map.of(), folder.config());

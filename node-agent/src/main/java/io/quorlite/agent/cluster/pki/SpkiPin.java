@@ -1,8 +1,7 @@
 package io.quorlite.agent.cluster.pki;
 
+import io.quorlite.internal.support.Sha256;
 import io.quorlite.mvcc.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
@@ -22,7 +21,7 @@ public record SpkiPin(Bytes sha256) {
     }
 
     public static SpkiPin of(PublicKey key) {
-        return new SpkiPin(Bytes.wrap(sha256(key.getEncoded())));
+        return new SpkiPin(Bytes.wrap(Sha256.of(key.getEncoded())));
     }
 
     public static SpkiPin of(X509Certificate certificate) {
@@ -51,13 +50,5 @@ public record SpkiPin(Bytes sha256) {
     @Override
     public String toString() {
         return PREFIX + hex();
-    }
-
-    static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
-        }
     }
 }

@@ -1,8 +1,8 @@
 package io.quorlite.agent.cluster.token;
 
+import io.quorlite.internal.support.Sha256;
 import io.quorlite.mvcc.Bytes;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +52,7 @@ public final class TokenSecret {
 
     /** Returns the hash that the cluster stores. A secret of 128 random bits needs neither a salt nor a slow hash. */
     public Bytes sha256() {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
-        }
+        return Bytes.wrap(Sha256.of(bytes));
     }
 
     /** Returns whether this secret has the given hash, comparing in constant time. */

@@ -80,7 +80,8 @@ public final class DemoWorkload implements AutoCloseable {
     public static DemoWorkload begin(List<DemoNode> nodes) {
         DemoWorkload writes = new DemoWorkload();
         for (DemoNode node : nodes) {
-            writes.generators.add(new LoadGenerator(node.endpoint(), InsecureChannelCredentials.create(), ATTEMPT_TIMEOUT));
+            writes.generators.add(
+                    new LoadGenerator(node.endpoint(), InsecureChannelCredentials.create(), ATTEMPT_TIMEOUT));
         }
         for (int i = 0; i < CLIENTS; i++) {
             int client = i;
@@ -128,11 +129,16 @@ public final class DemoWorkload implements AutoCloseable {
                 long revision = generator.kv().put(put).getHeader().getRevision();
                 acknowledged(client, startNanos, begunNanos);
                 // a node's restart closes the watch, which exists only so that the watch metrics show activity
-                generator.watch(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(PREFIX)).setRangeEnd(ByteString.copyFromUtf8(PREFIX_END)));
+                generator.watch(WatchCreateRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(PREFIX))
+                        .setRangeEnd(ByteString.copyFromUtf8(PREFIX_END)));
                 if (client == 0 && number > 0 && number % KEYS == 0) {
                     // compact, so that the history does not grow without limit
-                    var unused = generator.kv().compact(
-                            CompactionRequest.newBuilder().setRevision(revision).build());
+                    var unused = generator
+                            .kv()
+                            .compact(CompactionRequest.newBuilder()
+                                    .setRevision(revision)
+                                    .build());
                 }
                 return node;
             } catch (StatusRuntimeException e) {
@@ -234,7 +240,9 @@ public final class DemoWorkload implements AutoCloseable {
         long[] found = new long[KEYS];
         Arrays.fill(found, -1);
         String own = PREFIX + client;
-        for (KeyValue one : generators.get(node).kv()
+        for (KeyValue one : generators
+                .get(node)
+                .kv()
                 .withWaitForReady()
                 .withDeadlineAfter(READ_SECONDS, TimeUnit.SECONDS)
                 .range(RangeRequest.newBuilder()

@@ -67,9 +67,15 @@ public final class TrainingWorkload {
                     .setValue(key)
                     .setLease(node.grantLease(60))
                     .build();
-            node.watchOnce(WatchCreateRequest.newBuilder().setKey(key).setPrevKv(true), () -> node.kv().put(put));
+            node.watchOnce(
+                    WatchCreateRequest.newBuilder().setKey(key).setPrevKv(true),
+                    () -> node.kv().put(put));
             long revision = node.revision(key);
-            node.kv().range(firstPage().setRevision(revision).setSerializable(true).build());
+            node.kv()
+                    .range(firstPage()
+                            .setRevision(revision)
+                            .setSerializable(true)
+                            .build());
             node.update(put, revision);
             node.delete(key);
             node.status();
@@ -124,7 +130,11 @@ public final class TrainingWorkload {
             for (int port : ports) {
                 nodes.add(connect(port, pki, CALL_TIMEOUT));
             }
-            nodes.get(0).watch(WatchCreateRequest.newBuilder().setKey(PREFIX).setRangeEnd(END).setPrevKv(true));
+            nodes.get(0)
+                    .watch(WatchCreateRequest.newBuilder()
+                            .setKey(PREFIX)
+                            .setRangeEnd(END)
+                            .setPrevKv(true));
             List<Future<?>> inFlight = new ArrayList<>();
             int failuresLeft = rounds / ROUNDS_PER_TOLERATED_FAILURE;
             for (int round = 0; round < rounds; round++) {
