@@ -5,6 +5,7 @@ import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.status.ClusterSummary.MemberResponse;
 import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.datastore.IndexMemory;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,10 +38,7 @@ final class LeaderWarnings {
         }
         for (MemberStatus member : members) {
             if (member.isArbiter() && member.leader()) {
-                warnings.add(new Warning(
-                        "W-ARBITER-LEADS",
-                        "the arbiter " + member.name()
-                                + " is the leader until an ordinary voter is healthy and has caught up."));
+                warnings.add(new Warning("W-ARBITER-LEADS", arbiterLeads(member.name(), members)));
             }
         }
         if (!leaderDomain.isEmpty() && members.stream().noneMatch(member -> member.isPreferred() && member.isVoter())) {
@@ -51,6 +49,15 @@ final class LeaderWarnings {
                                     + "', which has no ordinary voter. To drop that preference: node-agent move-leader --any-domain"));
         }
         return warnings;
+    }
+
+    private static String arbiterLeads(String name, List<MemberStatus> members) {
+        if (members.stream().allMatch(MemberStatus::isArbiter)) {
+            return "the arbiter " + name + " is the leader, because the cluster has no ordinary member. Add one:"
+                    + " node-agent add-node; or change the role: "
+                    + Suggestion.on(name, "config set cluster.role=auto");
+        }
+        return "the arbiter " + name + " is the leader until an ordinary voter is healthy and has caught up.";
     }
 
     /** Returns the smallest heap among the arbiters or among the other members, as far as they responded. */

@@ -115,6 +115,19 @@ class ClusterSummaryTest {
                 .startsWith("W-LEADER-DOMAIN");
     }
 
+    @Test
+    void warningOfSingleArbiterDoesNotWaitForAVoter() {
+        member(1, false, MemberAttributes.NONE.arbiter(true));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+
+        assertThat(LeaderWarnings.of(summary(1, 1).members(), answers.values(), ""))
+                .singleElement()
+                .extracting(ClusterStatus.Warning::text)
+                .asString()
+                .contains("has no ordinary member", "add-node", "[on n1] node-agent config set cluster.role=auto")
+                .doesNotContain("voter");
+    }
+
     private static String hex(long id) {
         return NodeRecord.hex(id);
     }
