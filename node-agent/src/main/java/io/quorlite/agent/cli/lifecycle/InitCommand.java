@@ -69,7 +69,7 @@ public final class InitCommand extends AgentCommand {
         NodeSetup setup = NodeSetup.of(folder, options.given(this));
         setup.confirmAddress(this);
         ProgressLines progress = new ProgressLines(this);
-        progress.done("host checks", HostChecks.summary(setup.checkHost()));
+        progress.done("host checks", hint(HostChecks.summary(setup.checkHost())));
         NodeStatus status;
         try {
             if (caCertificate != null || caKey != null) {

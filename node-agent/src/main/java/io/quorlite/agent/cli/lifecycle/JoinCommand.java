@@ -131,7 +131,7 @@ public final class JoinCommand extends AgentCommand {
         DataFolder staging = replaces ? OldData.stagingFolder(folder) : folder;
         NodeSetup setup = NodeSetup.of(staging, options.given(this));
         setup.confirmAddress(this);
-        progress.done("host checks", HostChecks.summary(setup.checkHost()));
+        progress.done("host checks", hint(HostChecks.summary(setup.checkHost())));
         if (dryRun) {
             progress.say("Token " + parsed.id() + " is well formed; nothing was changed.");
             progress.lastStep("JoinCheck", new Checked(parsed.id().toString()));

@@ -251,7 +251,7 @@ final class JoiningNode {
                 ? "HA: yes (tolerates " + cluster.faultTolerance()
                         + (cluster.faultTolerance() == 1 ? " failure)" : " failures)")
                 : "HA: no (" + StatusTable.whyNotHighlyAvailable(cluster) + "). "
-                        + StatusTable.availabilityAdvice(cluster, folder.root());
+                        + command.hint(StatusTable.availabilityAdvice(cluster, folder.root()));
         progress.say(String.format(
                 Locale.ROOT,
                 "%s joined cluster %s in %.1f s.  %s",
