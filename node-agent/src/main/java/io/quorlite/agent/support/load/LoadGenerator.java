@@ -95,8 +95,10 @@ public final class LoadGenerator implements AutoCloseable {
         kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
     }
 
+    /** Grants a lease, and returns its ID. Waits for a node that is still starting, so it suits as the first call. */
     long grantLease(long ttlSeconds) {
         return timed(LeaseGrpc.newBlockingStub(channel))
+                .withWaitForReady()
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build())
                 .getID();
     }
