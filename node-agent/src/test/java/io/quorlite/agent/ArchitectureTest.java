@@ -1,19 +1,25 @@
 package io.quorlite.agent;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.support.http.Json;
 import io.quorlite.testing.SingleJdk;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -22,12 +28,12 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "io.quorlite.agent", importOptions = ImportOption.DoNotIncludeTests.class)
 @SingleJdk
 class ArchitectureTest {
-    /** The packages that each package may import, besides {@code support.error} and {@code support.records}. A name includes its subpackages. */
+    /** The packages that each package may import, besides {@code support.error}, {@code support.progress} and {@code support.records}. A name includes its subpackages. */
     private static final String IMPORTS = """
             admin:              cluster.join cluster.pki cluster.token data.backup host.config observe.activity observe.tracing support.http support.kubernetes
             cluster.join:       cluster.pki cluster.token host.config support.http
             cluster.pki:
-            cluster.recover:
+            cluster.recover:    admin cluster.pki host.config node support.http
             cluster.token:      cluster.pki
             cluster.upgrade:    admin data.backup data.migration host.config host.service host.sysinfo node support.http
             data.backup:        host.config support.http
@@ -38,9 +44,9 @@ class ArchitectureTest {
             host.config:
             host.service:       host.config
             host.sysinfo:       host.config
-            node:               admin cluster.join cluster.pki cluster.token data.backup host.config observe.activity observe.logging observe.tracing support.http
+            node:               admin cluster.join cluster.pki cluster.token data.backup host.config host.service host.sysinfo observe.activity observe.logging observe.tracing support.http
             observe.activity:   data.backup host.config support.http support.kubernetes
-            observe.inspection: cluster.pki host.config
+            observe.inspection: admin cluster.pki host.config host.service host.sysinfo support.http
             observe.logging:    host.config
             observe.monitoring:
             observe.page:       admin support.http
@@ -53,13 +59,14 @@ class ArchitectureTest {
             support.http:
             support.kubernetes: support.http
             support.load:
+            support.progress:
             support.records:
             """;
 
     @ArchTest
     static void packagesImportOnlyWhatTheTableAllows(JavaClasses classes) {
         IMPORTS.lines().forEach(line -> {
-            String[] names = packages(line + " support.error support.records");
+            String[] names = packages(line + " support.error support.progress support.records");
             noClasses()
                     .that()
                     .resideInAPackage(names[0])
@@ -84,6 +91,37 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.slf4j..");
+
+    /** {@code Output} accepts only records, so a command could print untyped JSON only through Gson or an untyped component. */
+    @ArchTest
+    static final ArchRule onlyOutputUsesGson = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.agent.cli..")
+            .and()
+            .resideOutsideOfPackage("io.quorlite.agent.cli.output")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("com.google.gson..");
+
+    @ArchTest
+    static final ArchRule onlyOutputAndProgressLinesWriteJson = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.agent.cli..")
+            .and()
+            .doNotBelongToAnyOf(Output.class, ProgressLines.class)
+            .should()
+            .callMethod(Json.class, "write", Object.class)
+            .orShould()
+            .callMethod(Json.class, "tree", Object.class);
+
+    @ArchTest
+    static final ArchRule jsonRecordsHaveNoUntypedComponent = fields().that()
+            .areDeclaredInClassesThat(
+                    resideInAnyPackage(packages("cli admin.api admin.routes")).and(JavaClass.Predicates.RECORDS))
+            .should(have(DescribedPredicate.describe(
+                    "a type without Object",
+                    field -> field.getAllInvolvedRawTypes().stream()
+                            .noneMatch(type -> type.isEquivalentTo(Object.class)))));
 
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles = slices().matching("io.quorlite.agent.(**)")

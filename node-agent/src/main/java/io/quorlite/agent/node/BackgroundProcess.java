@@ -2,7 +2,6 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.observe.logging.JsonLogLayout;
 import io.quorlite.agent.support.error.AgentException;
@@ -201,7 +200,7 @@ public final class BackgroundProcess {
     public NodeStatus awaitReady(
             Failure failure, String log, boolean serving, Duration limit, Consumer<NodeStatus> seen)
             throws IOException, InterruptedException {
-        AdminClient client = new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+        AdminClient client = AdminClient.local(folder);
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         String last = "its admin API has not responded yet";
         while (System.nanoTime() < deadlineNanos) {

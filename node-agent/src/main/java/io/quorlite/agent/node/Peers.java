@@ -9,6 +9,8 @@ import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -106,5 +108,15 @@ public record Peers(String clusterId, List<Peer> others) {
 
     void write(DataFolder folder) throws IOException {
         DurableFile.replace(folder.root().resolve(FILE), Json.write(this) + "\n");
+    }
+
+    /** Returns whether anything accepts a TCP connection at the address within the timeout. */
+    public static boolean acceptsConnections(PeerAddress address, int timeoutMillis) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), timeoutMillis);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 }

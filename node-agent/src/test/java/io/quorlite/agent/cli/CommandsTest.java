@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.cli.lifecycle.NodeSetup;
-import io.quorlite.agent.cli.lifecycle.OldData;
 import io.quorlite.agent.cli.lifecycle.TokenText;
 import io.quorlite.agent.cluster.pki.SpkiPin;
 import io.quorlite.agent.cluster.token.JoinToken;
@@ -13,6 +11,8 @@ import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.JoinTicket;
+import io.quorlite.agent.node.lifecycle.NodeSetup;
+import io.quorlite.agent.node.lifecycle.OldData;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.PeerAddress;

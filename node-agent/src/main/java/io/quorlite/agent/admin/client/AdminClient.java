@@ -61,6 +61,11 @@ public final class AdminClient {
         this.tls = tls;
     }
 
+    /** Returns a client of the node in {@code folder}, through the node's Unix socket. */
+    public static AdminClient local(DataFolder folder) {
+        return new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+    }
+
     public Endpoint endpoint() {
         return endpoint;
     }

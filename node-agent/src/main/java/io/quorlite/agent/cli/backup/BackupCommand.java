@@ -5,7 +5,6 @@ import io.quorlite.agent.cli.common.BackupSource;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.S3Options;
-import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.BackupCatalog;
@@ -96,7 +95,7 @@ public final class BackupCommand extends GroupCommand {
             return describeForEtcd(backup.revision());
         }
         return "revision " + backup.revision() + " of cluster "
-                + StatusTable.shortId(LeafIdentity.hex(backup.clusterId()))
+                + LeafIdentity.shortId(LeafIdentity.hex(backup.clusterId()))
                 + ", created on " + backup.member() + " at " + created(backup) + " UTC"
                 + databases(", with ", backup.databases()) + databases(", WITHOUT ", backup.leftOut());
     }

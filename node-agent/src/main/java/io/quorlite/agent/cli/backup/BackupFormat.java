@@ -1,13 +1,14 @@
 package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.admin.routes.BackupRoute;
+import io.quorlite.agent.data.backup.BackupCatalog;
 import java.util.Locale;
 
 /** The output formats of {@code backup create}. */
 enum BackupFormat {
-    QUORLITE(BackupRoute.PATH, "quorlite-"),
+    QUORLITE(BackupRoute.PATH, BackupCatalog.MANUAL_PREFIX),
     /** etcd's snapshot format, for {@code etcdutl snapshot restore}. */
-    ETCD(BackupRoute.ETCD_PATH, "etcd-snapshot-");
+    ETCD(BackupRoute.ETCD_PATH, BackupCatalog.ETCD_PREFIX);
 
     private final String route;
     private final String prefix;

@@ -2,7 +2,6 @@ package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.S3Options;
-import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
@@ -139,7 +138,7 @@ final class BackupListCommand extends AgentCommand {
 
     private static String describe(RestorableSpan span, boolean numbered) {
         return "continuous backup"
-                + (span.clusterId().isEmpty() ? "" : " of cluster " + StatusTable.shortId(span.clusterId()))
+                + (span.clusterId().isEmpty() ? "" : " of cluster " + LeafIdentity.shortId(span.clusterId()))
                 + (numbered ? ", timeline " + span.timeline() : "")
                 + (span.encrypted() ? ", encrypted" : "") + ": from "
                 + RecoveryTime.formatStart(span.earliest()) + " (revision " + span.firstRevision() + ") to "
@@ -161,7 +160,7 @@ final class BackupListCommand extends AgentCommand {
                 BackupCommand.created(backup),
                 Long.toString(backup.revision()),
                 size,
-                StatusTable.shortId(LeafIdentity.hex(backup.clusterId())),
+                LeafIdentity.shortId(LeafIdentity.hex(backup.clusterId())),
                 name + (entry.encrypted() ? "  encrypted" : "") + (includesCa(entry) ? ", with the CA" : ""));
     }
 

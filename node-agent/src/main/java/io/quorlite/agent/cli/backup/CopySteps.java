@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ExitHook;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.migration.Contents;
@@ -112,28 +113,17 @@ final class CopySteps {
 
     /** Copies all keys from the source to the target, then compares the two. Throws if they differ. */
     KeyComparison copyAndCompare(Contents contents) {
-        Thread interrupted = new Thread(() -> {
+        ExitHook interrupted = new ExitHook(() -> {
             command.err().println("\nInterrupted. " + RETRY_HINT);
             command.err().flush();
         });
-        Runtime.getRuntime().addShutdownHook(interrupted);
-        try {
+        try (interrupted) {
             return copyAndVerify(contents);
         } catch (AgentException e) {
             throw e.hint().isEmpty() && e.exitCode() != ExitCode.CONFLICT
                     ? new AgentException(
                             e.exitCode(), e.code(), "The copy is incomplete: " + e.getMessage(), RETRY_HINT)
                     : e;
-        } finally {
-            removeHook(interrupted);
-        }
-    }
-
-    private static void removeHook(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            return; // the JVM is already shutting down
         }
     }
 

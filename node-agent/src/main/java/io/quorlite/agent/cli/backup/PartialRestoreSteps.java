@@ -5,7 +5,6 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.data.ClusterDatabase;
 import io.quorlite.agent.cli.data.DatabaseCommands;
 import io.quorlite.agent.cli.data.KeySources;
@@ -18,6 +17,7 @@ import io.quorlite.agent.data.restore.DatabasePlan;
 import io.quorlite.agent.data.restore.KeyPlan;
 import io.quorlite.agent.data.restore.KeyWriter;
 import io.quorlite.agent.data.restore.RestoreTarget;
+import io.quorlite.agent.data.restore.RunningRestore;
 import io.quorlite.agent.data.restore.UndoFile;
 import io.quorlite.agent.data.restore.UndoWriter;
 import io.quorlite.agent.host.config.SettingKey;
@@ -27,6 +27,7 @@ import io.quorlite.agent.sql.databases.Transfer;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.agent.support.http.Inlined;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
@@ -147,7 +148,7 @@ final class PartialRestoreSteps {
     /** Refuses data from another cluster. The ID is 0 if the data was converted from an etcd snapshot. */
     private void requireSameCluster(long clusterId) {
         if (clusterId != 0 && !command.force && !command.otherCluster && clusterId != target.clusterId()) {
-            throw ClusterRestore.otherCluster();
+            throw RunningRestore.otherCluster();
         }
     }
 
@@ -283,7 +284,7 @@ final class PartialRestoreSteps {
 
     private String undoHint(String file) {
         // the path comes last, so that the node's options are not inserted into it
-        return command.hint("To undo this restore: node-agent restore") + " --undo " + SuggestedCommands.quoted(file);
+        return command.hint("To undo this restore: node-agent restore") + " --undo " + Suggestion.quoted(file);
     }
 
     private void restore(DatabasePlan.Step step) {

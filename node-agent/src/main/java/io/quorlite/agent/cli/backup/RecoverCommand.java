@@ -1,45 +1,31 @@
 package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.client.Endpoint;
+import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.ClientCertificate;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.lifecycle.NodeStart;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.cluster.pki.PkiDirectory;
 import io.quorlite.agent.cluster.recover.LogEnd;
 import io.quorlite.agent.cluster.recover.ReplicaComparison;
+import io.quorlite.agent.cluster.recover.StoppedReplica;
 import io.quorlite.agent.data.backup.continuous.SharedSettings;
-import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.host.config.TextFile;
-import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.agent.support.http.Json;
-import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -53,38 +39,12 @@ import picocli.CommandLine.Option;
             ToEtcdCommand.class
         })
 public final class RecoverCommand extends GroupCommand {
-    private static final Duration CALL = Duration.ofSeconds(3);
-
-    private static LogPosition position(Path directory) throws IOException {
-        requireStopped(directory);
-        return QuorumLoss.inspect(directory);
-    }
-
-    static void requireStopped(Path directory) throws IOException {
-        if (new BackgroundProcess(new DataFolder(directory)).process().isPresent()) {
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "RUNS",
-                    "The node in " + directory + " is still running.",
-                    "Stop it first: node-agent stop --data-dir " + directory);
-        }
-    }
-
-    /** Returns whether anything accepts TCP connections at the address. */
-    public static boolean listens(PeerAddress address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), Math.toIntExact(CALL.toMillis()));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
-    }
 
     @Command(name = "inspect")
     static final class Inspect extends AgentCommand {
         @Override
         public ExitCode execute() throws Exception {
-            LogEnd replica = LogEnd.of(position(folder().root()));
+            LogEnd replica = StoppedReplica.in(folder()).end();
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "Replica", replica);
             } else {
@@ -144,11 +104,11 @@ public final class RecoverCommand extends GroupCommand {
         @Override
         public ExitCode execute() throws Exception {
             DataFolder folder = folder();
-            LogPosition position = position(folder.root());
-            LogEnd own = LogEnd.of(position);
+            StoppedReplica replica = StoppedReplica.in(folder);
+            LogEnd own = replica.end();
             List<LogEnd> others = others();
             ProgressLines progress = new ProgressLines(this);
-            requireOthersStopped(folder, position, progress);
+            replica.requireOthersStopped(AdminClients.asNode(folder), progress);
             ReplicaComparison.requireMostUpToDate(own, others);
             List<LogEnd> all = new ArrayList<>(List.of(own));
             all.addAll(others);
@@ -168,85 +128,19 @@ public final class RecoverCommand extends GroupCommand {
                 // check first, so that nothing is changed if this user cannot start the node afterwards
                 new NodeStart(folder).requireOwner();
             }
-            recover(folder, own, position, progress);
+            recover(replica, progress);
             return ExitCode.OK;
         }
 
         private List<LogEnd> others() throws IOException {
             List<LogEnd> others = new ArrayList<>();
             for (Path directory : directories) {
-                others.add(LogEnd.of(position(directory)));
+                others.add(StoppedReplica.in(new DataFolder(directory)).end());
             }
             for (Path file : positions) {
                 others.add(Json.read(TextFile.read(file), LogEnd.class));
             }
             return others;
-        }
-
-        /**
-         * Refuses the recovery if another member of the old cluster is running. That member may be part of a working
-         * quorum, or may have a longer Raft log; the operator must stop it and compare the logs first.
-         */
-        private void requireOthersStopped(DataFolder folder, LogPosition position, ProgressLines progress) {
-            for (Member member : position.members()) {
-                if (member.id() != position.memberId()) {
-                    NodeStatus status = fetchStatus(folder, member);
-                    if (status == null) {
-                        progress.done(member.name(), "not reachable");
-                    } else if (status.ready()) {
-                        throw new AgentException(
-                                ExitCode.REFUSED_UNSAFE,
-                                "CLUSTER_WORKS",
-                                "Refused: " + member.name()
-                                        + " is serving requests, so the cluster has quorum. Start this node; it catches up automatically.",
-                                "");
-                    } else {
-                        throw new AgentException(
-                                ExitCode.REFUSED_UNSAFE,
-                                "REPLICA_RUNS",
-                                "Refused: " + member.name()
-                                        + " is running, so its Raft log cannot be compared. Stop it, and pass its log position with"
-                                        + " --position (or its data directory with --compare).",
-                                "To get the position: " + Suggestion.on(member.name(), "stop") + "; "
-                                        + Suggestion.on(member.name(), "recover inspect -o json"));
-                    }
-                }
-            }
-        }
-
-        private static @Nullable NodeStatus fetchStatus(DataFolder folder, Member member) {
-            if (!Files.exists(folder.pki().resolve("node.crt"))) {
-                return null; // a plaintext cluster has no admin port
-            }
-            NodeSettings settings = NodeSettings.of(
-                    Configuration.load(Map.of(), Map.of(), folder.config()), folder.root(), "", "quorlite-cluster");
-            PeerAddress admin = new PeerAddress(
-                    member.peerAddress().host(), settings.listenAdmin().port());
-            try {
-                return new AdminClient(new Endpoint.Remote(admin), ClientCertificate.node(folder))
-                        .get("/v1/node", NodeStatus.class, CALL);
-            } catch (AgentException e) {
-                requireDown(member, e);
-                return null;
-            }
-        }
-
-        /**
-         * Refuses the recovery if a member whose status request failed may still be running: it responded with an
-         * error, for example about an expired certificate, or its Raft port accepts connections.
-         */
-        private static void requireDown(Member member, AgentException error) {
-            if (error.exitCode() != ExitCode.UNREACHABLE || listens(member.peerAddress())) {
-                throw new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
-                        "REPLICA_RUNS",
-                        "Refused: a process is listening at the address of " + member.name()
-                                + ", but its status cannot be queried: " + error.getMessage()
-                                + ". Stop that node, and pass its log position with --position (or its data directory with"
-                                + " --compare).",
-                        "To get the position: " + Suggestion.on(member.name(), "stop") + "; "
-                                + Suggestion.on(member.name(), "recover inspect -o json"));
-            }
         }
 
         private static String warning(LogEnd own, List<String> notCompared) {
@@ -273,16 +167,11 @@ public final class RecoverCommand extends GroupCommand {
                     + " committed.";
         }
 
-        private void recover(DataFolder folder, LogEnd own, LogPosition position, ProgressLines progress)
-                throws Exception {
-            long clusterId = Math.max(1, new SecureRandom().nextLong() >>> 1);
-            QuorumLoss.forceNewGroup(folder.root(), clusterId);
-            progress.done(
-                    "new cluster", String.format(Locale.ROOT, "%016x", clusterId) + " (was " + own.clusterId() + ")");
-            retireCertificates(folder, progress);
-            List<Member> leftBehind = position.members().stream()
-                    .filter(member -> member.id() != position.memberId())
-                    .toList();
+        private void recover(StoppedReplica replica, ProgressLines progress) throws Exception {
+            DataFolder folder = replica.folder();
+            LogEnd own = replica.end();
+            String clusterId = replica.forceNewCluster(progress);
+            List<Member> leftBehind = replica.otherMembers();
             progress.say(hint(retirementInstructions(leftBehind)));
             String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
             if (!target.isEmpty()) {
@@ -305,7 +194,7 @@ public final class RecoverCommand extends GroupCommand {
             progress.lastStep(
                     "Recovery",
                     new Result(
-                            String.format(Locale.ROOT, "%016x", clusterId),
+                            clusterId,
                             own.clusterId(),
                             own.name(),
                             leftBehind.stream().map(Member::name).toList()));
@@ -333,18 +222,6 @@ public final class RecoverCommand extends GroupCommand {
                         .append(Suggestion.on(member.name(), "reset --yes"));
             }
             return text.toString();
-        }
-
-        /**
-         * Moves the node's certificates aside, because they contain the old cluster's ID. The CA is kept and issues new
-         * certificates at the node's next start.
-         */
-        private static void retireCertificates(DataFolder folder, ProgressLines progress) throws IOException {
-            if (!Files.isDirectory(folder.pki())) {
-                return;
-            }
-            Path aside = new PkiDirectory(folder.pki()).setAside();
-            progress.done("certificates", "moved the old cluster's certificates to " + aside);
         }
     }
 }

@@ -8,13 +8,10 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.BackupSource;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.lifecycle.ConfigOptions;
-import io.quorlite.agent.cli.lifecycle.NodeStart;
-import io.quorlite.agent.cli.lifecycle.OldData;
-import io.quorlite.agent.cli.lifecycle.RestoredFolder;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.VerifiedFile;
 import io.quorlite.agent.data.restore.BackupContinuation;
 import io.quorlite.agent.data.restore.CaChoice;
@@ -25,6 +22,9 @@ import io.quorlite.agent.host.config.DurationText;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.lifecycle.NodeStart;
+import io.quorlite.agent.node.lifecycle.OldData;
+import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
@@ -195,7 +195,7 @@ public final class RestoreCommand extends AgentCommand {
         BackupContinuation continuation = restore.continuation(folder, restored.settings(), !noContinueBackup);
         long revision = restore.firstRevision();
         if (!force && !othersRunning) {
-            restore.requireOthersStopped(RecoverCommand::listens);
+            restore.requireOthersStopped();
         }
         ProgressLines progress = new ProgressLines(this);
         KeyPreview keys = KeyPreview.ofStopped(this, folder, decrypted.file(), dryRun);
@@ -321,7 +321,7 @@ public final class RestoreCommand extends AgentCommand {
             CaChoice ca,
             BackupContinuation continuation,
             @Nullable TokenReply token) {
-        String id = StatusTable.shortId(status.clusterId());
+        String id = LeafIdentity.shortId(status.clusterId());
         progress.say("Cluster " + id + " is ready, with one node.");
         if (!restore.others().isEmpty()) {
             progress.say(hint("The old cluster's other members must not start with their old data: a quorum of them"

@@ -2,39 +2,19 @@ package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.lifecycle.NodeSetup;
-import io.quorlite.agent.host.config.Addresses;
-import io.quorlite.agent.host.config.ConfigFiles;
-import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.cluster.recover.AddressChange;
 import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.node.Peers;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.internal.storage.directory.StoppedDirectory;
-import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.replication.Member;
-import io.quorlite.replication.PeerAddress;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code recover set-addresses}: tells a stopped node the new addresses of its cluster's members. */
 @Command(name = "set-addresses")
 final class SetAddressesCommand extends AgentCommand {
-    private static final List<SettingKey> LISTENERS = List.of(
-            SettingKey.LISTEN_CLIENT, SettingKey.LISTEN_ADMIN, SettingKey.LISTEN_METRICS, SettingKey.LISTEN_SQL);
 
     @Parameters(
             arity = "1..*",
@@ -51,113 +31,12 @@ final class SetAddressesCommand extends AgentCommand {
     public ExitCode execute() throws Exception {
         DataFolder folder = folder();
         folder.requireAccess();
-        RecoverCommand.requireStopped(folder.root());
+
         ProgressLines progress = new ProgressLines(this);
-        Map<String, String> changed = new TreeMap<>();
-        try (StoppedDirectory directory = StoppedDirectory.open(folder.root())) {
-            List<Member> members = directory.position().members();
-            Map<Long, PeerAddress> addresses = addresses(members);
-            Member self = directory.identity().self();
-            PeerAddress own = addresses.get(self.id());
-            if (own != null) {
-                // first, because it recognizes the node's own listen addresses by the host that the next step replaces
-                moveSelf(folder, self.peerAddress(), own);
-            }
-            directory.move(addresses);
-            Peers.move(folder, addresses);
-            for (Member member : members) {
-                PeerAddress address = addresses.getOrDefault(member.id(), member.peerAddress());
-                changed.put(member.name(), address.toString());
-                progress.done(
-                        member.name(),
-                        address
-                                + (address.equals(member.peerAddress())
-                                        ? " (unchanged)"
-                                        : " (was " + member.peerAddress() + ")"));
-            }
-        }
+        Map<String, String> changed = AddressChange.apply(folder, assignments, progress);
         progress.say("Run the same command on every other node. " + hint(nextStep(folder)));
         progress.lastStep("AddressChange", new Result(changed));
         return ExitCode.OK;
-    }
-
-    /** Parses the arguments, and returns the new addresses by member ID. */
-    private Map<Long, PeerAddress> addresses(List<Member> members) throws IOException {
-        Map<Long, PeerAddress> addresses = new HashMap<>();
-        for (String assignment : assignments) {
-            String[] parts = assignment.split("=", 2);
-            Member member = members.stream()
-                    .filter(each -> parts.length == 2 && each.name().equals(parts[0].strip()))
-                    .findFirst()
-                    .orElseThrow(() -> usage("'" + assignment + "' is not NAME=HOST[:PORT] with the name of a member: "
-                            + members.stream().map(Member::name).sorted().collect(Collectors.joining(", "))));
-            if (addresses.put(member.id(), address(member, parts[1].strip())) != null) {
-                throw usage(member.name() + " is given twice");
-            }
-        }
-        Set<PeerAddress> taken = new HashSet<>();
-        for (Member member : members) {
-            PeerAddress address = addresses.getOrDefault(member.id(), member.peerAddress());
-            if (!taken.add(address)) {
-                throw usage("two members would have the address " + address);
-            }
-        }
-        return addresses;
-    }
-
-    /** Parses a host, or a host and port. A URL as in etcd's {@code --initial-cluster} is accepted too. */
-    private static PeerAddress address(Member member, String text) throws IOException {
-        String bare = text.replaceFirst("^https?://", "");
-        boolean hasPort = bare.matches("(\\[.*]|[^:]*):[^:]*");
-        PeerAddress address = hasPort
-                ? Addresses.parse(member.name(), bare)
-                : Addresses.parse(
-                        member.name(),
-                        (bare.contains(":") && !bare.startsWith("[") ? "[" + bare + "]" : bare) + ":"
-                                + member.peerAddress().port());
-        NodeSetup.requireAdvertisable(member.name(), address.host());
-        if (address.port() == 0) {
-            throw usage("the port of " + member.name() + " must not be 0");
-        }
-        return address;
-    }
-
-    private static AgentException usage(String problem) {
-        return new AgentException(ExitCode.USAGE, "Nothing was changed: " + problem + ".");
-    }
-
-    /** Changes the settings and the self-signed certificates that name this node's own address. */
-    private static void moveSelf(DataFolder folder, PeerAddress from, PeerAddress to) throws IOException {
-        for (String side : List.of("client", "peer")) {
-            // the next start creates the certificate of --auto-tls or --peer-auto-tls for the new listen URLs
-            DurableFile.delete(folder.selfSigned(side).resolve("cert.pem"));
-        }
-        Configuration config = Configuration.load(Map.of(), Map.of(), folder.config());
-        if (!config.isSecured()) {
-            return; // the node's addresses are in the flags of its launcher
-        }
-        String listenHost = NodeSetup.listenHost(to.host());
-        Function<PeerAddress, String> moved = listen -> listen.host().equals(from.host()) ? listenHost : listen.host();
-        Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
-        settings.put(SettingKey.ADVERTISE_HOST, to.host());
-        for (SettingKey key : LISTENERS) {
-            List<String> texts = key == SettingKey.LISTEN_CLIENT ? config.texts(key) : List.of(config.text(key));
-            if (!String.join("", texts).isBlank()) {
-                settings.put(
-                        key,
-                        texts.stream()
-                                .map(text -> listen(key, text))
-                                .map(listen -> new PeerAddress(moved.apply(listen), listen.port()).toString())
-                                .collect(Collectors.joining(",")));
-            }
-        }
-        PeerAddress peer = listen(SettingKey.LISTEN_PEER, config.text(SettingKey.LISTEN_PEER, from::toString));
-        settings.put(SettingKey.LISTEN_PEER, new PeerAddress(moved.apply(peer), to.port()).toString());
-        ConfigFiles.set(folder.config(), settings);
-    }
-
-    private static PeerAddress listen(SettingKey key, String text) {
-        return Addresses.parse(key.path(), text.replaceFirst("^https://", ""));
     }
 
     private String nextStep(DataFolder folder) {

@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli.cluster;
 
-import io.quorlite.agent.cli.cluster.CertificateIssuance.Outcome;
+import io.quorlite.agent.admin.operations.CertificateIssuance;
+import io.quorlite.agent.admin.operations.CertificateIssuance.Outcome;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cluster.pki.CertificateRole;
@@ -12,6 +12,7 @@ import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.host.config.DurationText;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -119,8 +120,7 @@ final class CertsIssueCommand extends AgentCommand {
             Output.machine(out(), global.output, "IssuedCertificate", outcome);
             return;
         }
-        outcome.warnings()
-                .forEach(text -> err().println("WARNING: " + hint(text)));
+        outcome.warnings().forEach(text -> err().println("WARNING: " + hint(text)));
         err().flush();
         if (global.output == OutputForm.QUIET) {
             return;
@@ -137,7 +137,7 @@ final class CertsIssueCommand extends AgentCommand {
         out().println(
                         renew
                                 ? "Restart the clients that do not reload these files."
-                                : hint("Renew it before then: node-agent certs issue")
-                                        + " --renew --dir " + SuggestedCommands.quoted(directory.toString()));
+                                : hint("Renew it before then: node-agent certs issue") + " --renew --dir "
+                                        + Suggestion.quoted(directory.toString()));
     }
 }

@@ -6,9 +6,9 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
-import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.support.error.AgentException;
@@ -77,7 +77,7 @@ public final class LeaveCommand extends AgentCommand {
                             cluster.clusterId(),
                             folder.root().toString()));
         } else if (global.output != OutputForm.QUIET) {
-            out().println(hint(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId())
+            out().println(hint(self.name() + " left cluster " + LeafIdentity.shortId(cluster.clusterId())
                     + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>"
                     + global.dataDirOption()));
         }

@@ -14,7 +14,6 @@ import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.cluster.upgrade.NodeUpgrade;
-import io.quorlite.agent.cluster.upgrade.UpgradeListener;
 import io.quorlite.agent.cluster.upgrade.UpgradeState;
 import io.quorlite.agent.cluster.upgrade.UpgradeStateFile;
 import io.quorlite.agent.cluster.upgrade.UpgradeStatus;
@@ -155,20 +154,10 @@ public final class UpgradeCommand extends AgentCommand {
         public ExitCode execute() throws Exception {
             DataFolder folder = local(this);
             ProgressLines lines = new ProgressLines(this);
-            UpgradeListener progress = new UpgradeListener() {
-                @Override
-                public void done(String phase, String label, String text) {
-                    lines.done(phase, label, text);
-                }
 
-                @Override
-                public void inProgress(String text) {
-                    lines.inProgress("upgrade", text, 0, 0);
-                }
-            };
             Duration start =
                     startTimeout == null ? START_MAX : DurationText.parse("--start-timeout", startTimeout, "s");
-            NodeUpgrade.Done done = change(new NodeUpgrade(folder, progress, timeout(WAIT_FOR_OTHER_NODES_MAX), start));
+            NodeUpgrade.Done done = change(new NodeUpgrade(folder, lines, timeout(WAIT_FOR_OTHER_NODES_MAX), start));
             lines.result("NodeUpgrade", done);
             lines.say(done.node() + " runs version " + done.to() + (done.changed() ? "." : " already."));
             if (!global.output.isMachine() && global.output != OutputForm.QUIET) {

@@ -3,6 +3,8 @@ package io.quorlite.agent.cli.common;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.replication.PeerAddress;
+import java.util.function.Function;
 
 /** Creates admin API clients for the node that a CLI command selects with {@code --endpoint} or {@code --data-dir}. */
 public final class AdminClients {
@@ -23,6 +25,11 @@ public final class AdminClients {
     public static AdminClient local(AgentCommand command) {
         DataFolder folder = command.folder();
         folder.requireAccess();
-        return new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+        return AdminClient.local(folder);
+    }
+
+    /** Returns clients of other members' admin ports, which authenticate with the certificate of the node in {@code folder}. */
+    public static Function<PeerAddress, AdminClient> asNode(DataFolder folder) {
+        return address -> new AdminClient(new Endpoint.Remote(address), ClientCertificate.node(folder));
     }
 }

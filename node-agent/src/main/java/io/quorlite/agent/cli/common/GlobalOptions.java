@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.support.error.Suggestion;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +84,7 @@ public final class GlobalOptions {
      * Callers append it to a command that they suggest in a message, so that the suggestion addresses the same node.
      */
     public String dataDirOption() {
-        return dataDirectory == null ? "" : " --data-dir " + SuggestedCommands.quoted(dataDirectory.toString());
+        return dataDirectory == null ? "" : " --data-dir " + Suggestion.quoted(dataDirectory.toString());
     }
 
     /** Returns whether {@code --timeout} was given. */

@@ -9,11 +9,7 @@ public final class InterruptOnExit implements AutoCloseable {
 
     private final Thread worker = Thread.currentThread();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread hook = new Thread(this::interruptAndWait, "interrupt-on-exit");
-
-    public InterruptOnExit() {
-        Runtime.getRuntime().addShutdownHook(hook);
-    }
+    private final ExitHook hook = new ExitHook(this::interruptAndWait);
 
     private void interruptAndWait() {
         worker.interrupt();
@@ -27,10 +23,6 @@ public final class InterruptOnExit implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            return; // the process is exiting
-        }
+        hook.close();
     }
 }

@@ -4,10 +4,11 @@ import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.support.http.Json;
+import io.quorlite.agent.support.progress.ProgressListener;
 import java.io.PrintWriter;
 
 /** Prints the progress of a long-running command, as text or as one JSON object per step. Not thread-safe. */
-public final class ProgressLines {
+public final class ProgressLines implements ProgressListener {
     private static final int LABEL_WIDTH = 18;
     private static final long PLAIN_MILLIS = 5_000;
 
@@ -38,17 +39,8 @@ public final class ProgressLines {
         this.out = out;
     }
 
-    /** Reports a completed step as {@code ✔ label text}. */
-    public void done(String label, String text) {
-        done(label, label, text);
-    }
-
-    /**
-     * Reports a completed step as {@code ✔ label text}, or as a JSON object if the output is machine-readable.
-     *
-     * @param phase the step's name in the JSON object's {@code phase} field; scripts may depend on it, unlike on
-     *     {@code label}
-     */
+    /** Prints {@code ✔ label text}, or a JSON object if the output is machine-readable. */
+    @Override
     public void done(String phase, String label, String text) {
         if (isSilent(phase, text)) {
             return;
@@ -63,6 +55,7 @@ public final class ProgressLines {
      * Reports a step in progress. On a terminal one line is updated in place; otherwise a line is printed every five
      * seconds.
      */
+    @Override
     public void inProgress(String phase, String text, long done, long total) {
         if (form.isMachine()) {
             if (due()) {
@@ -85,6 +78,7 @@ public final class ProgressLines {
      * Reports a transfer as {@link #inProgress} does, with its bytes, rate and remaining time. A terminal also gets a bar, and a pipe or
      * file a percentage.
      */
+    @Override
     public void transferring(String phase, String label, long bytes, long totalBytes) {
         meter.observe(bytes, totalBytes, System.nanoTime());
         String share = interactive ? meter.bar(Terminal.hasSymbols()) + " " : meter.percent() + "  ";
@@ -131,6 +125,7 @@ public final class ProgressLines {
         result(kind, new Last("result"), value);
     }
 
+    @Override
     public void endLine() {
         if (open) {
             out.print("\r\u001b[K");

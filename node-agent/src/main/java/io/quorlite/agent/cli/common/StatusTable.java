@@ -5,6 +5,7 @@ import io.quorlite.agent.admin.api.DatabaseSummary;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.SqlQuotaUsage;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.BackupStatus;
 import io.quorlite.agent.data.backup.continuous.ContinuousStatus;
 import io.quorlite.agent.data.backup.continuous.RecoveryTime;
@@ -54,7 +55,7 @@ public final class StatusTable {
      * and alarms. It takes one line if it fits, otherwise two.
      */
     private static String headline(ClusterStatus status, Colours colours) {
-        String first = "CLUSTER " + shortId(status.clusterId()) + "   ";
+        String first = "CLUSTER " + LeafIdentity.shortId(status.clusterId()) + "   ";
         String second = "revision " + status.revision() + "   db " + Sizes.format(status.dbSizeBytes()) + " of "
                 + Sizes.format(status.quotaBytes())
                 + lastBackup(status.backup());
@@ -182,11 +183,6 @@ public final class StatusTable {
         boolean tooFew = status.quorum().voters() < 3
                 && status.quorum().healthy() == status.quorum().voters();
         return tooFew ? "Add one more node." : "See: node-agent status --data-dir " + dataDirectory;
-    }
-
-    /** Abbreviates a cluster ID to its first eight hex digits, as {@code xxxx-xxxx}. */
-    public static String shortId(String clusterId) {
-        return clusterId.length() < 8 ? clusterId : clusterId.substring(0, 4) + "-" + clusterId.substring(4, 8);
     }
 
     private static String members(ClusterStatus status, boolean wide, Instant now) {

@@ -18,8 +18,9 @@ public final class SuggestedCommands {
     public static final String PROGRAM = "node-agent";
 
     /** Matches the program's name and a command, unless they are part of a path or of a longer word. */
-    private static final Pattern COMMAND = Pattern.compile("(?<![\\w/.=-])node-agent (?!node-agent)"
-            + "((?:(?:sql token|token|certs|config|recover|backup|quota|upgrade|events|kv|monitoring) )?[a-z][a-z-]*+)(?![\\w/])");
+    private static final Pattern COMMAND = Pattern.compile(
+            "(?<![\\w/.=-])node-agent (?!node-agent)"
+                    + "((?:(?:sql token|token|certs|config|recover|backup|quota|upgrade|events|kv|monitoring) )?[a-z][a-z-]*+)(?![\\w/])");
 
     private static final Pattern REST_OF_COMMAND = Pattern.compile("^[^;\\n]*?(?= node-agent |;|\\n|$)");
 
@@ -99,7 +100,7 @@ public final class SuggestedCommands {
         }
         StringBuilder text = new StringBuilder();
         if (!local && options.endpoint != null) {
-            text.append(" --endpoint ").append(quoted(options.endpoint));
+            text.append(" --endpoint ").append(Suggestion.quoted(options.endpoint));
             text.append(file("--cacert", options.caCertificate))
                     .append(file("--cert", options.certificate))
                     .append(file("--key", options.key));
@@ -108,11 +109,6 @@ public final class SuggestedCommands {
     }
 
     private static String file(String option, @Nullable Path file) {
-        return file == null ? "" : " " + option + " " + quoted(file.toString());
-    }
-
-    /** Quotes a word for a POSIX shell if necessary. */
-    public static String quoted(String word) {
-        return word.matches("[\\p{L}\\p{N}._/:@%+,=~\\[\\]-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return file == null ? "" : " " + option + " " + Suggestion.quoted(file.toString());
     }
 }

@@ -18,6 +18,7 @@ import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.host.config.SettingText;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.lifecycle.NodeSetup;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.Json;

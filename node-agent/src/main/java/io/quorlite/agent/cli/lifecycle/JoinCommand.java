@@ -1,40 +1,33 @@
 package io.quorlite.agent.cli.lifecycle;
 
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.ClusterStatus.Warning;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ExitHook;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cluster.join.JoinExchange;
-import io.quorlite.agent.cluster.join.JoinGrant;
-import io.quorlite.agent.cluster.join.JoinRequest;
-import io.quorlite.agent.cluster.pki.CertificateRequests;
-import io.quorlite.agent.cluster.pki.NodeSecurity;
-import io.quorlite.agent.cluster.pki.PkiDirectory;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.cluster.token.JoinToken;
 import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.agent.host.config.TextFile;
-import io.quorlite.agent.host.config.Version;
-import io.quorlite.agent.host.sysinfo.HostChecks;
-import io.quorlite.agent.node.JoinTicket;
-import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.lifecycle.Admission;
+import io.quorlite.agent.node.lifecycle.JoiningNode;
+import io.quorlite.agent.node.lifecycle.NodeSetup;
+import io.quorlite.agent.node.lifecycle.OldData;
+import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.members.Release;
-import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPair;
-import java.security.cert.CertificateException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -102,6 +95,23 @@ public final class JoinCommand extends AgentCommand {
 
     record Started(String name) {}
 
+    /**
+     * The result of a completed join.
+     *
+     * @param arbiter true for an arbiter, and otherwise null
+     * @param warnings null if there are none
+     */
+    record Result(
+            String clusterId,
+            String name,
+            String id,
+            String role,
+            @Nullable Boolean arbiter,
+            @Nullable List<Warning> warnings,
+            boolean ha,
+            int faultTolerance,
+            String seconds) {}
+
     @Override
     public boolean createsNode() {
         return true;
@@ -129,9 +139,7 @@ public final class JoinCommand extends AgentCommand {
 
         // Existing data stays in place until the cluster has admitted this node.
         DataFolder staging = replaces ? OldData.stagingFolder(folder) : folder;
-        NodeSetup setup = NodeSetup.of(staging, options.given(this));
-        setup.confirmAddress(this);
-        progress.done("host checks", hint(HostChecks.summary(setup.checkHost())));
+        NodeSetup setup = InitCommand.checkedSetup(this, staging, options, progress);
         if (dryRun) {
             progress.say("Token " + parsed.id() + " is well formed; nothing was changed.");
             progress.lastStep("JoinCheck", new Checked(parsed.id().toString()));
@@ -139,7 +147,8 @@ public final class JoinCommand extends AgentCommand {
         }
         Duration limit = timeout(LIMIT);
         long deadlineNanos = startNanos + limit.toNanos();
-        Optional<PeerAddress> contact = obtainGrant(staging, setup, parsed, limit, progress);
+        Optional<Admission> admission = Admission.obtain(staging, setup, parsed, limit, progress);
+        admission.ifPresent(granted -> warnIfArbitersAreUnsupported(setup, granted));
         if (replaces) {
             Path aside = OldData.replace(folder, staging);
             progress.done("old data moved", "to " + aside);
@@ -149,7 +158,8 @@ public final class JoinCommand extends AgentCommand {
         if (noStart) {
             return ExitCode.OK;
         }
-        JoiningNode node = new JoiningNode(this, folder, progress, deadlineNanos);
+        JoiningNode node =
+                new JoiningNode(folder, AdminClients.asNode(folder), progress, deadlineNanos, !global.hasTimeout());
         node.start();
         if (wait == Wait.NONE) {
             progress.say(hint(setup.name()
@@ -158,7 +168,13 @@ public final class JoinCommand extends AgentCommand {
             progress.lastStep("JoinUnderWay", new Started(setup.name()));
             return ExitCode.OK;
         }
-        node.await(wait == Wait.READY, contact.orElse(null), startNanos);
+
+        ExitHook detached = new ExitHook(() -> sayDetached(progress, folder));
+        try (detached) {
+            JoiningNode.Joined joined = node.await(
+                    wait == Wait.READY, admission.map(Admission::contact).orElse(null));
+            report(progress, joined.cluster(), joined.self(), (joined.endNanos() - startNanos) / 1e9);
+        }
         return ExitCode.OK;
     }
 
@@ -179,100 +195,57 @@ public final class JoinCommand extends AgentCommand {
         return given;
     }
 
-    /**
-     * Asks a member to admit this node, and stores the member ID and certificates that it returns. Does nothing if an
-     * earlier {@code join} already stored them. So that a crash can be recovered from, the order is: write the private
-     * key, send the request, write the {@link JoinTicket} and the configuration file, and finally write the
-     * certificates.
-     *
-     * @return the member that admitted this node, or empty if an earlier {@code join} was admitted
-     */
-    private Optional<PeerAddress> obtainGrant(
-            DataFolder folder, NodeSetup setup, JoinToken parsed, Duration limit, ProgressLines progress)
-            throws IOException, CertificateException {
-        PkiDirectory pki = new PkiDirectory(folder.pki());
-        if (JoinTicket.read(folder).isPresent() && pki.hasNode()) {
-            progress.done("earlier attempt found", "the cluster has already admitted this node; resuming the join");
-            return Optional.empty();
-        }
-        Files.createDirectories(folder.root());
-        NodeSettings node = setup.node();
-        KeyPair keys = pki.joinKeys();
-        AtomicReference<PeerAddress> reached = new AtomicReference<>();
-        JoinExchange exchange = new JoinExchange(parsed, InstantSource.system(), endpoint -> {
-            if (reached.getAndSet(endpoint) == null) {
-                progress.done(endpoint + " reached, CA verified", "");
-            }
-        });
-        String request = Base64.getEncoder().encodeToString(CertificateRequests.create(keys, setup.name()));
-        JoinGrant grant;
-        try {
-            grant = exchange.send(millis -> request(parsed, request, setup, node, millis, folder, limit), limit);
-        } catch (AgentException e) {
-            if (e.exitCode() != ExitCode.TIMEOUT) {
-                // the cluster did not admit this node, so delete the key pair and empty directories
-                cleanUp(folder, pki);
-            }
-            throw e;
-        }
-        progress.done("version " + Version.current() + " is compatible with cluster " + grant.version(), "");
-        if (node.arbiter() && Release.of(grant.version()).orElse(Release.THIS).compareTo(new Release(0, 4)) < 0) {
+    private void warnIfArbitersAreUnsupported(NodeSetup setup, Admission grant) {
+        if (setup.node().arbiter()
+                && Release.of(grant.version()).orElse(Release.THIS).compareTo(new Release(0, 4)) < 0) {
             err().println(hint("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "
                     + setup.name()
                     + " is an ordinary member until you upgrade every node and run: node-agent upgrade finalize"));
         }
-        new JoinTicket(grant.clusterId(), grant.memberId()).write(folder);
-        setup.write();
-        try (NodeSecurity security = NodeSecurity.open(pki, InstantSource.system())) {
-            grant.store(security, keys);
-            Duration validity = security.certificate()
-                    .map(own ->
-                            Duration.between(Instant.now(), own.getNotAfter().toInstant()))
-                    .orElse(Duration.ZERO);
-            progress.done(
-                    "certificate issued for " + setup.name() + " (expires in "
-                            + DurationText.format(validity.plusSeconds(60)) + ", renews itself)",
-                    "");
-        }
-        return Optional.ofNullable(reached.get());
     }
 
-    private static JoinRequest request(
-            JoinToken parsed,
-            String certificateRequest,
-            NodeSetup setup,
-            NodeSettings node,
-            long millis,
-            DataFolder folder,
-            Duration limit) {
-        return new JoinRequest(
-                parsed.id().toString(),
-                parsed.secret().text(),
-                certificateRequest,
-                setup.name(),
-                new PeerAddress(setup.host(), node.listenPeer().port()).toString(),
-                node.certificateHosts(),
-                List.of("https://"
-                        + new PeerAddress(
-                                setup.host(), node.listenClient().get(0).port())),
-                Version.current(),
-                node.failureDomain(),
-                0,
-                millis,
-                folder.root().toFile().getUsableSpace(),
-                Math.toIntExact(Math.min(limit.toSeconds(), 3600)),
-                node.arbiter());
+    /** Tells the user that Ctrl-C has ended only the command, and that the node continues to join. */
+    private void sayDetached(ProgressLines progress, DataFolder folder) {
+        progress.endLine();
+        err().println(hint(
+                "The node continues to join in the background. Check the progress: node-agent status --data-dir "
+                        + folder.root() + "; to wait for it again, repeat the join command"));
+        err().flush();
     }
 
-    private static void cleanUp(DataFolder folder, PkiDirectory pki) throws IOException {
-        pki.deleteJoinKeys();
-        Files.deleteIfExists(folder.pki());
-        try {
-            if (!InPlaceMove.isNeeded(folder.root())) {
-                Files.deleteIfExists(folder.root());
-            }
-        } catch (java.nio.file.DirectoryNotEmptyException e) {
-            return; // the data directory existed before the join and has other files, so keep it
-        }
+    private void report(ProgressLines progress, ClusterStatus cluster, MemberStatus self, double seconds) {
+        progress.done(
+                "caught up, " + (self.isVoter() ? "promoted to voter" : "made a " + self.role())
+                        + (self.isArbiter() ? " (arbiter)" : ""),
+                "");
+        String availability = cluster.ha()
+                ? "HA: yes (tolerates " + cluster.faultTolerance()
+                        + (cluster.faultTolerance() == 1 ? " failure)" : " failures)")
+                : "HA: no (" + StatusTable.whyNotHighlyAvailable(cluster) + "). "
+                        + hint(StatusTable.availabilityAdvice(cluster, folder().root()));
+        progress.say(String.format(
+                Locale.ROOT,
+                "%s joined cluster %s in %.1f s.  %s",
+                self.name(),
+                LeafIdentity.shortId(cluster.clusterId()),
+                seconds,
+                availability));
+        List<Warning> warnings = cluster.warnings().stream()
+                .filter(warning -> warning.code().equals(Warning.ARBITER_HEAP))
+                .toList();
+        StatusTable.leaderPreference(cluster).lines().forEach(progress::say);
+        warnings.forEach(warning -> progress.say("WARNING: " + warning.text()));
+        progress.lastStep(
+                "NewMember",
+                new Result(
+                        cluster.clusterId(),
+                        self.name(),
+                        self.id(),
+                        self.role(),
+                        self.isArbiter() ? true : null,
+                        warnings.isEmpty() ? null : warnings,
+                        cluster.ha(),
+                        cluster.faultTolerance(),
+                        String.format(Locale.ROOT, "%.1f", seconds)));
     }
 }

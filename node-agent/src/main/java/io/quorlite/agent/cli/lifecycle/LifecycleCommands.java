@@ -1,17 +1,16 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.api.StopCheck;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.lifecycle.NodeStart;
+import io.quorlite.agent.node.lifecycle.NodeStop;
+import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import java.time.Duration;
@@ -27,11 +26,6 @@ import picocli.CommandLine.Option;
 public final class LifecycleCommands {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
-    /**
-     * The timeout of the request that asks whether stopping this node would cost the cluster its quorum. It exceeds the
-     * time for which the server waits for the voters to respond.
-     */
-    private static final Duration STOP_CHECK_TIMEOUT = Duration.ofSeconds(6);
 
     private LifecycleCommands() {}
 
@@ -106,77 +100,29 @@ public final class LifecycleCommands {
 
     private static void stop(AgentCommand command) throws Exception {
         command.folder().requireAccess();
-        BackgroundProcess background = new BackgroundProcess(command.folder());
-        Optional<ProcessHandle> running = background.process();
-        if (running.isEmpty()) {
+        NodeStop node = NodeStop.of(command.folder()).orElse(null);
+        if (node == null) {
             say(command, "not running", 0, "");
             return;
         }
-        ProcessHandle process = running.get();
-        requireOwn(process);
-        String quorumWarning = quorumWarning(AdminClients.local(command));
+        String quorumWarning = node.quorumWarning();
         if (!quorumWarning.isEmpty()) {
             Confirmation.warn(
                     command, quorumWarning, "The cluster will not accept writes until this node is back. Stop it?");
         }
         long startNanos = System.nanoTime();
-        Optional<InstalledService> service = InstalledService.of(command.folder());
-        if (service.isPresent()) {
-            service.get().stop();
-        }
-        Duration limit = command.timeout(STOP_LIMIT);
-        boolean stopped = background.stop(process, limit, () -> {
+        node.stop(command.timeout(STOP_LIMIT), () -> {
             command.err()
                     .println(Terminal.inProgress()
                             + "the node is transferring any leadership and finishing in-flight requests");
             command.err().flush();
         });
-        if (!stopped) {
-            throw new AgentException(
-                    ExitCode.TIMEOUT,
-                    "TIMEOUT",
-                    "The node did not stop within " + limit.toSeconds() + " s. Process " + process.pid()
-                            + " is still shutting down.",
-                    "The node's log: " + command.folder().log());
-        }
+
         say(
                 command,
                 "stopped",
-                process.pid(),
+                node.process().pid(),
                 String.format(Locale.ROOT, " in %.1f s", (System.nanoTime() - startNanos) / 1e9));
-    }
-
-    /**
-     * Throws if the node's process belongs to another user and the caller is not root. The stop signal would otherwise
-     * fail silently.
-     */
-    private static void requireOwn(ProcessHandle process) {
-        String self = ProcessHandle.current().info().user().orElse("root");
-        String owner = process.info().user().orElse(self);
-        if (!self.equals("root") && !self.equals(owner)) {
-            throw new AgentException(
-                    ExitCode.UNREACHABLE,
-                    "PERMISSION_DENIED",
-                    "Permission denied: the node runs as " + owner + " (process " + process.pid()
-                            + "), but this command runs as " + self + ".",
-                    "Run the command as the node's owner or as root.");
-        }
-    }
-
-    /**
-     * Asks the cluster whether it would lose its quorum if this node stopped, and returns the resulting warning.
-     * Returns an empty string if the stop is safe, there is no leader, or the request fails.
-     */
-    private static String quorumWarning(AdminClient client) {
-        try {
-            NodeStatus self = client.get("/v1/node", NodeStatus.class, STOP_CHECK_TIMEOUT);
-            return self.leaderId() == null
-                    ? ""
-                    : client.get("/v1/members/" + self.id() + "/stop", StopCheck.class, STOP_CHECK_TIMEOUT)
-                            .objection();
-        } catch (AgentException e) {
-            return ""; // do not block the stop; the request also fails if the leader's version lacks this check
-        }
     }
 
     /** @param pid 0 if the node was not running */

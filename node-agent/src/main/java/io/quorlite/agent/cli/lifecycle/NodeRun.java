@@ -9,6 +9,8 @@ import io.quorlite.agent.host.sysinfo.HostChecks;
 import io.quorlite.agent.host.sysinfo.Port;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.RunningNode;
+import io.quorlite.agent.node.lifecycle.NodeSetup;
+import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;

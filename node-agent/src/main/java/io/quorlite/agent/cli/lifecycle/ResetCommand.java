@@ -4,13 +4,14 @@ import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.lifecycle.OldData;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class ResetCommand extends AgentCommand {
         } else {
             out().println("Moved the node's data to " + aside + ".");
             out().println("To restore it: " + OldData.undoCommand(folder, aside));
-            out().println("To delete it permanently: rm -r " + SuggestedCommands.quoted(aside.toString()));
+            out().println("To delete it permanently: rm -r " + Suggestion.quoted(aside.toString()));
         }
         return ExitCode.OK;
     }

@@ -11,7 +11,6 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +76,7 @@ public final class ServiceCommands {
                                             "Note: " + path
                                                     + " will not survive a reboot, but the service needs it. Move it to a persistent directory."));
             if (!dryRun) {
-                install(file);
+                file.install(folder, account(folder));
             }
             if (global.output.isMachine()) {
                 Output.machine(
@@ -99,42 +98,6 @@ public final class ServiceCommands {
             return ExitCode.OK;
         }
 
-        private void install(ServiceFile file) throws Exception {
-            if (!System.getProperty("user.name").equals("root")) {
-                throw new AgentException(
-                        ExitCode.USAGE,
-                        "Installing a service requires root. To preview the service file, add --dry-run.");
-            }
-            requireAccount(account(folder()));
-            if (Files.exists(file.path()) && !ServiceFile.isOf(folder(), Files.readString(file.path()))) {
-                throw new AgentException(
-                        ExitCode.CONFLICT,
-                        "SERVICE",
-                        file.path() + " already exists and belongs to another data directory.",
-                        "Remove that file, or rename this data directory.");
-            }
-            Files.writeString(file.path(), file.content());
-            if (file.executable()) {
-                Files.setPosixFilePermissions(file.path(), PosixFilePermissions.fromString("rwxr-xr-x"));
-            }
-            for (List<String> command : file.enable()) {
-                InstalledService.run(command);
-            }
-        }
-
-        private static void requireAccount(String account) throws Exception {
-            try {
-                InstalledService.run(List.of("id", "-u", account));
-            } catch (AgentException e) {
-                throw new AgentException(
-                        ExitCode.USAGE,
-                        "NO_ACCOUNT",
-                        "Cannot run the service as user " + account + ": the user does not exist.",
-                        "Create the user: useradd --system --shell /usr/sbin/nologin " + account
-                                + "; or choose another with --user");
-            }
-        }
-
         private String account(DataFolder folder) throws Exception {
             if (user != null) {
                 return user;
@@ -152,11 +115,11 @@ public final class ServiceCommands {
         @Override
         public ExitCode execute() throws Exception {
             Optional<InstalledService> service = InstalledService.of(folder());
+            boolean removed = service.isPresent() && !dryRun;
+            if (removed) {
+                service.get().uninstall();
+            }
             if (global.output.isMachine()) {
-                boolean removed = service.isPresent() && !dryRun;
-                if (removed) {
-                    remove(service.get());
-                }
                 Output.machine(
                         out(),
                         global.output,
@@ -174,19 +137,10 @@ public final class ServiceCommands {
                     out().println("rm " + service.get().file());
                 }
             } else {
-                remove(service.get());
+
                 out().println("uninstalled " + service.get().name() + "; the data remains in " + folder().root());
             }
             return ExitCode.OK;
-        }
-
-        private static void remove(InstalledService service) throws Exception {
-            for (List<String> command : service.disable()) {
-                InstalledService.run(command);
-            }
-            if (!service.packaged()) {
-                Files.deleteIfExists(service.file());
-            }
         }
     }
 }

@@ -9,6 +9,7 @@ import io.quorlite.agent.host.sysinfo.HostChecks;
 import io.quorlite.agent.host.sysinfo.Port;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.lifecycle.NodeSetup;
 import io.quorlite.agent.support.error.ExitCode;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -3,25 +3,25 @@ package io.quorlite.agent.cli.observe;
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.cli.cluster.CertificateIssuance;
-import io.quorlite.agent.cli.cluster.CertificateIssuance.Outcome;
+import io.quorlite.agent.admin.operations.CertificateIssuance;
+import io.quorlite.agent.admin.operations.CertificateIssuance.Outcome;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ClientCertificate;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.common.StatusTable;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cluster.pki.CertificateRole;
 import io.quorlite.agent.cluster.pki.EtcdCaller;
 import io.quorlite.agent.cluster.pki.ExternalDirectory;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.agent.observe.monitoring.ExportedFile;
 import io.quorlite.agent.observe.monitoring.ScrapeConfiguration;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.members.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,7 +160,7 @@ public final class MonitoringCommand extends GroupCommand {
                         ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
             }
             return new ScrapeConfiguration(
-                    cluster == null ? StatusTable.shortId(status.clusterId()) : cluster,
+                    cluster == null ? LeafIdentity.shortId(status.clusterId()) : cluster,
                     targets,
                     secured ? tls(status, own) : null);
         }
@@ -212,7 +212,7 @@ public final class MonitoringCommand extends GroupCommand {
                 certificate.warnings().forEach(text -> out().println("WARNING: " + hint(text)));
             }
             out().println("Try it: prometheus --config.file="
-                    + SuggestedCommands.quoted(written.get(0).toString()));
+                    + Suggestion.quoted(written.get(0).toString()));
             if (scrape.tls() != null) {
                 out().println("The Prometheus user must be able to read "
                         + scrape.tls().key() + ". " + scrape.tls().access());

@@ -134,6 +134,11 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
         }
     }
 
+    /** Abbreviates a cluster ID to its first eight hex digits, as {@code xxxx-xxxx}. */
+    public static String shortId(String clusterId) {
+        return clusterId.length() < 8 ? clusterId : clusterId.substring(0, 4) + "-" + clusterId.substring(4, 8);
+    }
+
     public static String hex(long id) {
         return String.format(Locale.ROOT, "%016x", id);
     }

@@ -2,7 +2,6 @@ package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.Version;
 import io.quorlite.agent.host.service.InstalledService;
@@ -10,6 +9,7 @@ import io.quorlite.agent.host.service.ServiceProgram;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
@@ -37,7 +37,7 @@ final class LocalHost implements NodeHost {
 
     private final DataFolder folder;
     private final Duration startMax;
-    private final UpgradeListener progress;
+    private final ProgressListener progress;
     private final BackgroundProcess background;
     private final Path databaseCopy;
 
@@ -46,7 +46,7 @@ final class LocalHost implements NodeHost {
      *
      * @param startMax the maximum time for a started node to become ready
      */
-    LocalHost(DataFolder folder, Duration startMax, UpgradeListener progress) {
+    LocalHost(DataFolder folder, Duration startMax, ProgressListener progress) {
         this.folder = folder;
         this.startMax = startMax;
         this.progress = progress;
@@ -97,7 +97,7 @@ final class LocalHost implements NodeHost {
         if (process.isEmpty()) {
             return Optional.empty();
         }
-        String version = new AdminClient(new Endpoint.Local(folder.adminSocket()), null)
+        String version = AdminClient.local(folder)
                 .get("/v1/node", NodeStatus.class, CALL_TIMEOUT)
                 .identity()
                 .version();
@@ -150,7 +150,9 @@ final class LocalHost implements NodeHost {
 
     private boolean stopGracefully(ProcessHandle process) throws InterruptedException {
         return background.stop(
-                process, STOP_MAX, () -> progress.inProgress("waiting for the node to transfer its roles and exit"));
+                process,
+                STOP_MAX,
+                () -> progress.inProgress("upgrade", "waiting for the node to transfer its roles and exit"));
     }
 
     private Path startedFile() {
@@ -221,8 +223,10 @@ final class LocalHost implements NodeHost {
 
     private void seen(NodeStatus status) {
         if (!status.ready()) {
-            progress.inProgress("waiting for the node to become ready: "
-                    + (status.leaderId() == null ? "it has no leader" : "it is catching up"));
+            progress.inProgress(
+                    "upgrade",
+                    "waiting for the node to become ready: "
+                            + (status.leaderId() == null ? "it has no leader" : "it is catching up"));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.quorlite.agent.cluster.upgrade;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.members.Release;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -27,7 +28,7 @@ public final class NodeUpgrade {
     private final LocalHost host;
     private final UpgradeCoordinator cluster;
     private final VersionSwitch versionSwitch;
-    private final UpgradeListener progress;
+    private final ProgressListener progress;
     private final Duration lockTimeout;
     private final Duration startMax;
 
@@ -37,7 +38,7 @@ public final class NodeUpgrade {
      * @param lockTimeout the maximum time to wait for other nodes' upgrades
      * @param startMax the maximum time for a started node to become ready
      */
-    public NodeUpgrade(DataFolder folder, UpgradeListener progress, Duration lockTimeout, Duration startMax) {
+    public NodeUpgrade(DataFolder folder, ProgressListener progress, Duration lockTimeout, Duration startMax) {
         this.folder = folder;
         this.file = new UpgradeStateFile(folder);
         this.host = new LocalHost(folder, startMax, progress);

@@ -2,11 +2,21 @@ package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.api.SettingList;
+import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.data.backup.BackupStatus;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.host.config.Version;
 import io.quorlite.agent.host.sysinfo.Finding;
 import io.quorlite.agent.host.sysinfo.Finding.Verdict;
+import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.members.Release;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The pre-upgrade checks, which report what an upgrade would do and what would block it. They do no I/O themselves. */
+/** The pre-upgrade checks, which report what an upgrade would do and what would block it. The checks use facts that were collected before. */
 public final class UpgradeCheck {
     /** The name of the {@link Finding} that reports whether the cluster can be upgraded to this binary's version. */
     public static final String VERSIONS = "versions";
@@ -48,7 +58,46 @@ public final class UpgradeCheck {
             long databaseBytes,
             long freeBytes,
             Map<String, String> formerDefaults,
-            Map<String, String> defaults) {}
+            Map<String, String> defaults) {
+        /** Reads the facts from the running node and from its data directory. */
+        public static Host read(DataFolder folder, AdminClient client, Duration timeout) throws IOException {
+            Map<String, String> former = new TreeMap<>();
+            for (SettingList.Entry shown :
+                    client.get("/v1/config", SettingList.class, timeout).settings()) {
+                if (shown.origin().equals("default")) {
+                    former.put(shown.key(), shown.value());
+                }
+            }
+            // Loading the configuration also throws if it has settings that this binary's version does not support.
+            Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder.config());
+            Map<String, String> now = new TreeMap<>();
+            for (SettingKey key : SettingKey.values()) {
+                if (configuration.get(key).origin().equals("default")) {
+                    now.put(key.path(), configuration.text(key));
+                }
+            }
+            return new Host(
+                    Version.current(),
+                    client.get("/v1/node", NodeStatus.class, timeout).size().dbSizeBytes(),
+                    Files.getFileStore(folder.root()).getUsableSpace(),
+                    former,
+                    now);
+        }
+    }
+
+    /** Returns the exit code for the worst verdict. */
+    public static ExitCode exitCode(List<Finding> findings) {
+        if (has(findings, Verdict.REJECT)) {
+            boolean versions =
+                    findings.stream().anyMatch(one -> one.name().equals(VERSIONS) && one.verdict() == Verdict.REJECT);
+            return versions ? ExitCode.VERSION_SKEW : ExitCode.PREFLIGHT;
+        }
+        return has(findings, Verdict.WARN) ? ExitCode.DEGRADED : ExitCode.OK;
+    }
+
+    private static boolean has(List<Finding> findings, Verdict verdict) {
+        return findings.stream().anyMatch(one -> one.verdict() == verdict);
+    }
 
     public static List<Finding> findings(ClusterStatus status, Host host) {
         return findings(status, host, UpgradeCoordinator::acceptsConnections);

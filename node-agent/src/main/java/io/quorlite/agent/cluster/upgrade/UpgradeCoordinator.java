@@ -4,17 +4,15 @@ import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.data.migration.ClientCredentials;
 import io.quorlite.agent.data.migration.EtcdConnection;
 import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.node.Peers;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.members.Release;
 import io.quorlite.replication.PeerAddress;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Comparator;
@@ -50,11 +48,11 @@ final class UpgradeCoordinator {
 
     private final DataFolder folder;
     private final AdminClient node;
-    private final UpgradeListener progress;
+    private final ProgressListener progress;
 
-    UpgradeCoordinator(DataFolder folder, UpgradeListener progress) {
+    UpgradeCoordinator(DataFolder folder, ProgressListener progress) {
         this.folder = folder;
-        this.node = new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+        this.node = AdminClient.local(folder);
         this.progress = progress;
     }
 
@@ -159,7 +157,7 @@ final class UpgradeCoordinator {
                             + "). Nothing was changed.",
                     "For details: node-agent status");
         }
-        progress.inProgress("waiting: " + reason);
+        progress.inProgress("upgrade", "waiting: " + reason);
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
 
@@ -175,7 +173,7 @@ final class UpgradeCoordinator {
             if (reason.isEmpty() || last) {
                 return;
             }
-            progress.inProgress("waiting: " + reason.get());
+            progress.inProgress("upgrade", "waiting: " + reason.get());
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
@@ -242,17 +240,13 @@ final class UpgradeCoordinator {
             }
         } catch (AgentException error) {
             progress.inProgress(
+                    "upgrade",
                     "leadership transfer failed and will be retried when the node stops: " + error.getMessage());
         }
     }
 
+    /** Returns whether anything accepts connections at a member's peer address. */
     static boolean acceptsConnections(String peerAddress) {
-        PeerAddress address = PeerAddress.parse(peerAddress);
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
+        return Peers.acceptsConnections(PeerAddress.parse(peerAddress), CONNECT_MILLIS);
     }
 }

@@ -6,6 +6,7 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.agent.support.progress.ProgressListener;
 import java.io.IOException;
 import java.util.Objects;
 
@@ -27,9 +28,9 @@ final class VersionSwitch {
 
     private final NodeHost host;
     private final UpgradeStateFile file;
-    private final UpgradeListener progress;
+    private final ProgressListener progress;
 
-    VersionSwitch(NodeHost host, UpgradeStateFile file, UpgradeListener progress) {
+    VersionSwitch(NodeHost host, UpgradeStateFile file, ProgressListener progress) {
         this.host = host;
         this.file = file;
         this.progress = progress;
@@ -65,7 +66,7 @@ final class VersionSwitch {
         progress.done("stopped", "version " + change.from().version());
         if (!change.goesBack()) {
             try {
-                progress.inProgress("copying the database");
+                progress.inProgress("upgrade", "copying the database");
                 host.saveDatabaseCopy();
             } catch (IOException | AgentException e) {
                 return persist(change.failed(ErrorTranslator.toAgentException(e)));

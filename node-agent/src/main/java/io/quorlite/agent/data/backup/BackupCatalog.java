@@ -31,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  * is downloaded.
  */
 public final class BackupCatalog implements AutoCloseable {
+    /** The start of the default name of a manual backup. */
+    public static final String MANUAL_PREFIX = "quorlite-";
+
+    /** The start of the default name of a backup in the format of etcd. */
+    public static final String ETCD_PREFIX = "etcd-snapshot-";
+
     /** The most objects whose header one listing reads; twice the most backups that a schedule keeps. */
     private static final int HEADERS_MAX = 2 * BackupSettings.KEEP_MAX;
 

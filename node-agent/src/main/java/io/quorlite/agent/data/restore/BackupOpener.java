@@ -1,6 +1,7 @@
 package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.data.backup.BackupInputs;
+import io.quorlite.agent.data.backup.DownloadedBackup;
 import io.quorlite.agent.data.backup.continuous.Recovery;
 import io.quorlite.agent.data.backup.format.NotEncryptedException;
 import io.quorlite.agent.data.backup.format.PassphraseRequiredException;
@@ -39,13 +40,9 @@ public record BackupOpener(
         Recovery.Options options,
         Listener listener) {
     /** A receiver of the progress of a download or a replay. */
-    public interface Listener extends Recovery.Listener {
-        void downloading(long receivedBytes, long totalBytes);
+    public interface Listener extends Recovery.Listener, DownloadedBackup.Listener {
 
         void replayed(RecoveryPoint point, Recovery.Result result);
-
-        /** Reports that a download or a replay has completed or failed. */
-        void stepEnded();
     }
 
     /**

@@ -21,19 +21,19 @@ import io.quorlite.internal.backup.RestoreRevision;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 
 /**
  * A restore that makes a stopped or fresh node the only member of a new cluster. The node's old data may be unreadable,
  * which is often the reason for the restore. Not thread-safe.
  */
 public final class StoppedRestore {
+    private static final int CONNECT_MILLIS = 3_000;
+
     private final DecryptedFile backup;
     private final String source;
     private final long bump;
@@ -152,9 +152,9 @@ public final class StoppedRestore {
      * Refuses to restore a stopped node if another member of its old cluster is running, because the old and the new
      * cluster would then both accept writes.
      */
-    public void requireOthersStopped(Predicate<PeerAddress> listens) {
+    public void requireOthersStopped() {
         for (Member other : others) {
-            if (listens.test(other.peerAddress())) {
+            if (Peers.acceptsConnections(other.peerAddress(), CONNECT_MILLIS)) {
                 throw new AgentException(
                         ExitCode.REFUSED_UNSAFE,
                         "CLUSTER_RUNS",

@@ -214,6 +214,16 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
                 : List.of(List.of("rc-service", name, "stop"), List.of("rc-update", "delete", name));
     }
 
+    /** Stops and disables the service, and deletes its file unless a package owns the file. */
+    public void uninstall() throws IOException, InterruptedException {
+        for (List<String> command : disable()) {
+            run(command);
+        }
+        if (!packaged()) {
+            Files.deleteIfExists(file);
+        }
+    }
+
     /** Returns the last lines of the service's systemd journal, or an empty string under OpenRC. */
     public String journal(int lines) throws IOException, InterruptedException {
         return systemd

@@ -1,7 +1,12 @@
 package io.quorlite.agent.host.service;
 
 import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -245,5 +250,41 @@ public record ServiceFile(Path path, String name, String content, boolean execut
     /** Quotes a value for the right-hand side of a shell assignment, so that it is not expanded. */
     static String assigned(String value) {
         return "\"" + value.replaceAll("([\\\\\"$`])", "\\\\$1") + "\"";
+    }
+
+    /** Writes this file and enables the service, which is to run as {@code account}. */
+    public void install(DataFolder folder, String account) throws IOException, InterruptedException {
+        if (!System.getProperty("user.name").equals("root")) {
+            throw new AgentException(
+                    ExitCode.USAGE, "Installing a service requires root. To preview the service file, add --dry-run.");
+        }
+        requireAccount(account);
+        if (Files.exists(path) && !isOf(folder, Files.readString(path))) {
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "SERVICE",
+                    path + " already exists and belongs to another data directory.",
+                    "Remove that file, or rename this data directory.");
+        }
+        Files.writeString(path, content);
+        if (executable) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        for (List<String> command : enable) {
+            InstalledService.run(command);
+        }
+    }
+
+    private static void requireAccount(String account) throws IOException, InterruptedException {
+        try {
+            InstalledService.run(List.of("id", "-u", account));
+        } catch (AgentException e) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "NO_ACCOUNT",
+                    "Cannot run the service as user " + account + ": the user does not exist.",
+                    "Create the user: useradd --system --shell /usr/sbin/nologin " + account
+                            + "; or choose another with --user");
+        }
     }
 }

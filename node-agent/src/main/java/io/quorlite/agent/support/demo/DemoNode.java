@@ -2,7 +2,6 @@ package io.quorlite.agent.support.demo;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.BackgroundProcess;
@@ -81,7 +80,7 @@ public final class DemoNode {
     }
 
     AdminClient admin() {
-        return new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+        return AdminClient.local(folder);
     }
 
     Process start() throws IOException {

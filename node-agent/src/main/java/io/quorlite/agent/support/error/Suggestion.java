@@ -34,4 +34,9 @@ public final class Suggestion {
         return text.startsWith(MARK_END, index - MARK_END.length())
                 || text.regionMatches(true, index - MARK_OF_0_2.length(), MARK_OF_0_2, 0, MARK_OF_0_2.length());
     }
+
+    /** Quotes a word for a POSIX shell if necessary. */
+    public static String quoted(String word) {
+        return word.matches("[\\p{L}\\p{N}._/:@%+,=~\\[\\]-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
 }

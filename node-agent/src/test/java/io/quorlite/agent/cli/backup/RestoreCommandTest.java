@@ -3,10 +3,10 @@ package io.quorlite.agent.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.agent.cli.lifecycle.OldData;
-import io.quorlite.agent.cli.lifecycle.RestoredFolder;
 import io.quorlite.agent.data.restore.RestoreChanges;
 import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.node.lifecycle.OldData;
+import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.Datastore;

@@ -8,6 +8,7 @@ import io.quorlite.agent.cluster.upgrade.UpgradeState.Step;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 class VersionSwitchTest {
     private static final NodeBinary OLD = program("0.1.0");
     private static final NodeBinary NEW = program("0.2.0");
-    private static final UpgradeListener SILENT = new UpgradeListener() {
+    private static final ProgressListener SILENT = new ProgressListener() {
         @Override
         public void done(String phase, String label, String text) {}
 
         @Override
-        public void inProgress(String text) {}
+        public void inProgress(String phase, String text, long done, long total) {}
     };
 
     @TempDir

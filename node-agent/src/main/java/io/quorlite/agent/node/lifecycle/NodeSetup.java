@@ -1,7 +1,5 @@
-package io.quorlite.agent.cli.lifecycle;
+package io.quorlite.agent.node.lifecycle;
 
-import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cluster.pki.IpLiteral;
 import io.quorlite.agent.cluster.pki.LeafCertificates;
 import io.quorlite.agent.cluster.pki.LeafIdentity;
@@ -31,6 +29,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,11 +126,9 @@ public final class NodeSetup {
                 + " address of this host is " + hostAddress() + ".";
     }
 
-    /** Warns, before anything is created, if peers may be unable to reach the advertised address. */
-    void confirmAddress(AgentCommand command) {
-        if (!addressWarning.isEmpty()) {
-            Confirmation.warn(command, addressWarning, "Continue with the advertised address?");
-        }
+    /** Returns a warning if peers may be unable to reach the advertised address. */
+    public Optional<String> addressWarning() {
+        return Optional.of(addressWarning).filter(text -> !text.isEmpty());
     }
 
     private static boolean isHostName(String host) {
@@ -212,7 +209,7 @@ public final class NodeSetup {
      * address, several nodes may share the machine, so the name uses the last octet instead: {@code n12} for
      * 127.0.0.12.
      */
-    static String defaultName(String host) throws IOException {
+    public static String defaultName(String host) throws IOException {
         if (host.startsWith("127.")) {
             return "n" + host.substring(host.lastIndexOf('.') + 1);
         }
@@ -224,11 +221,11 @@ public final class NodeSetup {
         }
     }
 
-    String name() {
+    public String name() {
         return settings.getOrDefault(SettingKey.NAME, "");
     }
 
-    String host() {
+    public String host() {
         return settings.getOrDefault(SettingKey.ADVERTISE_HOST, "");
     }
 
@@ -239,7 +236,7 @@ public final class NodeSetup {
     }
 
     /** Returns the addresses that {@code node} listens on, each with the option that sets it. */
-    static List<Port> ports(NodeSettings node) {
+    public static List<Port> ports(NodeSettings node) {
         List<Port> ports = new ArrayList<>(List.of(
                 new Port(SettingKey.LISTEN_CLIENT.option(), node.listenClient().get(0)),
                 new Port(SettingKey.LISTEN_PEER.option(), node.listenPeer()),

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.lifecycle;
+package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.agent.host.config.ConfigFiles;
 import io.quorlite.agent.host.config.Configuration;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.lifecycle;
+package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.host.config.DataFolder;

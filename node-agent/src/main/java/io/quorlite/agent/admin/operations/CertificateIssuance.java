@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.cluster;
+package io.quorlite.agent.admin.operations;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.lifecycle;
+package io.quorlite.agent.node.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,5 @@
-package io.quorlite.agent.cli.lifecycle;
+package io.quorlite.agent.node.lifecycle;
 
-import io.quorlite.agent.cli.common.StatusTable;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.InPlaceMove;
@@ -9,6 +7,7 @@ import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.JoinTicket;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
@@ -29,7 +28,7 @@ public final class OldData {
      * Returns whether the data directory contains files of an interrupted {@code join}. The next {@code join} resumes
      * from them instead of rejecting them as a previous node's data.
      */
-    static boolean isUnfinishedJoin(DataFolder folder) throws IOException {
+    public static boolean isUnfinishedJoin(DataFolder folder) throws IOException {
         return JoinTicket.read(folder).isPresent() || Files.exists(folder.pki().resolve("join.key"));
     }
 
@@ -38,7 +37,7 @@ public final class OldData {
      *
      * @param clusterId the cluster that this node is to join, or 0 if unknown
      */
-    static void requireNone(DataFolder folder, long clusterId) throws IOException {
+    public static void requireNone(DataFolder folder, long clusterId) throws IOException {
         if ((folder.hasData() || folder.isInitialised()) && !isUnfinishedJoin(folder)) {
             boolean member = folder.isInitialised()
                     && !Files.exists(folder.removedMarker())
@@ -66,7 +65,7 @@ public final class OldData {
      *
      * @throws AgentException if any other node is running
      */
-    static void requireStopped(DataFolder folder, boolean reset) throws IOException {
+    public static void requireStopped(DataFolder folder, boolean reset) throws IOException {
         boolean running = new BackgroundProcess(folder).process().isPresent();
         if (running && (reset || !isUnfinishedJoin(folder))) {
             throw new AgentException(
@@ -89,7 +88,7 @@ public final class OldData {
      * Returns the staging directory in which a replacement for the data directory is built, on the same file system. It
      * is a sibling whose name ends in {@code suffix}, or a subdirectory if the data directory cannot be renamed.
      */
-    static DataFolder stagingFolder(DataFolder folder, String suffix) throws IOException {
+    public static DataFolder stagingFolder(DataFolder folder, String suffix) throws IOException {
         Path root = folder.root();
         return new DataFolder(
                 InPlaceMove.isNeeded(root) ? root.resolve(suffix) : root.resolveSibling(root.getFileName() + suffix));
@@ -99,7 +98,7 @@ public final class OldData {
      * Returns whether the data directory has anything to move aside. A directory that cannot be renamed, such as a
      * mount point, counts only if it contains a node's files, because it could be an unrelated disk.
      */
-    static boolean exists(DataFolder folder) throws IOException {
+    public static boolean exists(DataFolder folder) throws IOException {
         if (!InPlaceMove.isNeeded(folder.root())) {
             return Files.exists(folder.root());
         }
@@ -113,7 +112,7 @@ public final class OldData {
      * Finishes an interrupted {@link InPlaceMove}, the file-by-file replacement of a data directory that cannot be
      * renamed. Does nothing if there is none.
      */
-    static void finishInPlace(DataFolder folder) throws IOException {
+    public static void finishInPlace(DataFolder folder) throws IOException {
         if (InPlaceMove.isInterrupted(folder.root())) {
             try (DirectoryLock directoryLock = lock(folder)) {
                 InPlaceMove.finish(folder.root());
@@ -145,7 +144,7 @@ public final class OldData {
      * Completes a {@code join --reset} that crashed after it moved the old data directory aside, by renaming the
      * staging directory to the data directory's path. Does nothing otherwise.
      */
-    static void finishReplacing(DataFolder folder) throws IOException {
+    public static void finishReplacing(DataFolder folder) throws IOException {
         DataFolder staging = stagingFolder(folder);
         if (Files.notExists(folder.root()) && JoinTicket.read(staging).isPresent()) {
             Files.move(staging.root(), folder.root(), StandardCopyOption.ATOMIC_MOVE);
@@ -157,15 +156,15 @@ public final class OldData {
      * directory.
      */
     public static String undoCommand(DataFolder folder, Path aside) {
-        return "mv " + SuggestedCommands.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
-                + SuggestedCommands.quoted(folder.root().toString());
+        return "mv " + Suggestion.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
+                + Suggestion.quoted(folder.root().toString());
     }
 
     /**
      * Moves the data directory to a timestamped backup location and returns that location. Takes the directory's file
      * lock first, so the move fails if any process uses the directory, even one without a PID file.
      */
-    static Path moveAside(DataFolder folder) throws IOException {
+    public static Path moveAside(DataFolder folder) throws IOException {
         if (InPlaceMove.isNeeded(folder.root())) {
             return moveInPlace(folder, null);
         }
@@ -200,6 +199,6 @@ public final class OldData {
 
     /** Returns the abbreviated ID of the cluster whose data is in {@code folder}, or "unknown". */
     private static String cluster(DataFolder folder) throws IOException {
-        return folder.clusterId().map(StatusTable::shortId).orElse("unknown");
+        return folder.clusterId().map(LeafIdentity::shortId).orElse("unknown");
     }
 }

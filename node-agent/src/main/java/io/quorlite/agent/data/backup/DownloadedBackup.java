@@ -1,4 +1,4 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.agent.data.backup;
 
 import io.quorlite.agent.data.backup.targets.BackupTarget;
 import io.quorlite.agent.data.backup.targets.BackupTarget.StoredObject;
@@ -24,6 +24,14 @@ public final class DownloadedBackup implements Closeable {
     private final TemporaryDirectory directory;
     private final Path file;
 
+    /** A listener for the progress of a download. */
+    public interface Listener {
+        void downloading(long receivedBytes, long totalBytes);
+
+        /** Called after a step has completed or failed. */
+        void stepEnded();
+    }
+
     private DownloadedBackup(TemporaryDirectory directory, Path file) {
         this.directory = directory;
         this.file = file;
@@ -34,8 +42,7 @@ public final class DownloadedBackup implements Closeable {
      *
      * @throws AgentException if the disk has too little space
      */
-    public static DownloadedBackup of(BackupTarget target, StoredObject object, BackupOpener.Listener listener)
-            throws IOException {
+    public static DownloadedBackup of(BackupTarget target, StoredObject object, Listener listener) throws IOException {
         TemporaryDirectory directory = TemporaryDirectory.in(TemporaryDirectory.defaultParent());
         boolean succeeded = false;
         try {
@@ -66,8 +73,7 @@ public final class DownloadedBackup implements Closeable {
         }
     }
 
-    private static void copy(InputStream in, OutputStream out, long bytes, BackupOpener.Listener listener)
-            throws IOException {
+    private static void copy(InputStream in, OutputStream out, long bytes, Listener listener) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long received = 0;
         try {

@@ -1,15 +1,9 @@
-package io.quorlite.agent.cli.lifecycle;
+package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.api.ClusterStatus.Warning;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.client.Endpoint;
-import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.ClientCertificate;
-import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.node.BackgroundProcess;
@@ -17,23 +11,22 @@ import io.quorlite.agent.node.JoinTicket;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The second half of {@code join}, after the cluster has admitted the new node: starts the node, waits until it has a
  * role (such as voter), and rolls the join back on failure. Not thread-safe.
  */
-final class JoiningNode {
+public final class JoiningNode {
     private static final long POLL_MILLIS = 150;
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final Duration STOP = Duration.ofSeconds(20);
@@ -44,9 +37,10 @@ final class JoiningNode {
     /** The slowest rate, in bytes per second, at which a node is expected to verify and load a snapshot. */
     private static final long VERIFICATION_RATE_MIN = 2 << 20;
 
-    private final AgentCommand command;
+    private final Function<PeerAddress, AdminClient> members;
+    private final boolean extendsDeadline;
     private final DataFolder folder;
-    private final ProgressLines progress;
+    private final ProgressListener progress;
     private long deadlineNanos;
     private long received; // a number that changes whenever the node receives data
     private final BackgroundProcess background;
@@ -54,16 +48,35 @@ final class JoiningNode {
     private @Nullable NodeStart started;
     private boolean downloaded; // whether a snapshot has been seen in the staging directory
 
-    JoiningNode(AgentCommand command, DataFolder folder, ProgressLines progress, long deadlineNanos) {
-        this.command = command;
+    /**
+     * The cluster after the join, and the new member in it.
+     *
+     * @param endNanos the {@link System#nanoTime} at which the member had its role
+     */
+    public record Joined(ClusterStatus cluster, MemberStatus self, long endNanos) {}
+
+    /**
+     * Prepares the start of the admitted node in {@code folder}.
+     *
+     * @param members connects to a member's admin port as this node
+     * @param extendsDeadline whether the deadline moves while the node receives data
+     */
+    public JoiningNode(
+            DataFolder folder,
+            Function<PeerAddress, AdminClient> members,
+            ProgressListener progress,
+            long deadlineNanos,
+            boolean extendsDeadline) {
+        this.members = members;
+        this.extendsDeadline = extendsDeadline;
         this.folder = folder;
         this.progress = progress;
         this.deadlineNanos = deadlineNanos;
         this.background = new BackgroundProcess(folder);
-        this.admin = new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+        this.admin = AdminClient.local(folder);
     }
 
-    void start() throws IOException, InterruptedException {
+    public void start() throws IOException, InterruptedException {
         if (background.process().isPresent()) {
             return; // an earlier join command already started the node
         }
@@ -81,37 +94,7 @@ final class JoiningNode {
      *
      * @param contact the member to ask for this node's removal if the join fails, or null if none is known
      */
-    void await(boolean serving, @Nullable PeerAddress contact, long startNanos)
-            throws IOException, InterruptedException {
-        Thread detached = new Thread(this::sayDetached, "detached");
-        Runtime.getRuntime().addShutdownHook(detached);
-        try {
-            awaitRole(serving, contact, startNanos);
-        } finally {
-            removeHook(detached);
-        }
-    }
-
-    private static void removeHook(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            return; // the JVM is already shutting down
-        }
-    }
-
-    /** Tells the user that Ctrl-C has ended only the command, and that the node continues to join. */
-    private void sayDetached() {
-        progress.endLine();
-        command.err()
-                .println(command.hint(
-                        "The node continues to join in the background. Check the progress: node-agent status --data-dir "
-                                + folder.root() + "; to wait for it again, repeat the join command"));
-        command.err().flush();
-    }
-
-    private void awaitRole(boolean serving, @Nullable PeerAddress contact, long startNanos)
-            throws IOException, InterruptedException {
+    public Joined await(boolean serving, @Nullable PeerAddress contact) throws IOException, InterruptedException {
         boolean everServed = false;
         while (System.nanoTime() < deadlineNanos) {
             requireAlive(contact);
@@ -122,20 +105,21 @@ final class JoiningNode {
             ClusterStatus cluster = clusterStatus();
             MemberStatus self = cluster == null ? null : self(cluster);
             if (cluster != null && self != null && !self.role().equals("joining") && (serving ? serves : everServed)) {
-                double seconds = (System.nanoTime() - startNanos) / 1e9;
-                joined(settled(cluster), self, seconds);
-                return;
+                long endNanos = System.nanoTime();
+                ClusterStatus settled = settled(cluster);
+                JoinTicket.delete(folder);
+                return new Joined(settled, self, endNanos);
             }
             show(cluster, self);
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        rollBack(contact, "the node did not become a full member before the timeout");
+        throw rollBack(contact, "the node did not become a full member before the timeout");
     }
 
     private void requireAlive(@Nullable PeerAddress contact) throws IOException, InterruptedException {
         Optional<String> end = started == null ? Optional.empty() : started.lastLogLine();
         if (end.isPresent()) {
-            rollBack(contact, "the node exited: " + end.get());
+            throw rollBack(contact, "the node exited: " + end.get());
         }
     }
 
@@ -151,7 +135,7 @@ final class JoiningNode {
     private void extendDeadline(NodeStatus status) throws IOException {
         SnapshotProgress snapshot = SnapshotProgress.in(folder.staging());
         long now = status.position().lastIndex() + snapshot.bytes();
-        if (now != received && !status.ready() && !command.global.hasTimeout()) {
+        if (now != received && !status.ready() && extendsDeadline) {
             deadlineNanos = Math.max(
                     deadlineNanos, System.nanoTime() + stallLimit(snapshot).toNanos());
         }
@@ -225,69 +209,16 @@ final class JoiningNode {
     }
 
     /**
-     * The result of a completed join.
-     *
-     * @param arbiter true for an arbiter, and otherwise null
-     * @param warnings null if there are none
-     */
-    record Joined(
-            String clusterId,
-            String name,
-            String id,
-            String role,
-            @Nullable Boolean arbiter,
-            @Nullable List<Warning> warnings,
-            boolean ha,
-            int faultTolerance,
-            String seconds) {}
-
-    private void joined(ClusterStatus cluster, MemberStatus self, double seconds) throws IOException {
-        JoinTicket.delete(folder);
-        progress.done(
-                "caught up, " + (self.isVoter() ? "promoted to voter" : "made a " + self.role())
-                        + (self.isArbiter() ? " (arbiter)" : ""),
-                "");
-        String availability = cluster.ha()
-                ? "HA: yes (tolerates " + cluster.faultTolerance()
-                        + (cluster.faultTolerance() == 1 ? " failure)" : " failures)")
-                : "HA: no (" + StatusTable.whyNotHighlyAvailable(cluster) + "). "
-                        + command.hint(StatusTable.availabilityAdvice(cluster, folder.root()));
-        progress.say(String.format(
-                Locale.ROOT,
-                "%s joined cluster %s in %.1f s.  %s",
-                self.name(),
-                StatusTable.shortId(cluster.clusterId()),
-                seconds,
-                availability));
-        List<Warning> warnings = cluster.warnings().stream()
-                .filter(warning -> warning.code().equals(Warning.ARBITER_HEAP))
-                .toList();
-        StatusTable.leaderPreference(cluster).lines().forEach(progress::say);
-        warnings.forEach(warning -> progress.say("WARNING: " + warning.text()));
-        progress.lastStep(
-                "NewMember",
-                new Joined(
-                        cluster.clusterId(),
-                        self.name(),
-                        self.id(),
-                        self.role(),
-                        self.isArbiter() ? true : null,
-                        warnings.isEmpty() ? null : warnings,
-                        cluster.ha(),
-                        cluster.faultTolerance(),
-                        String.format(Locale.ROOT, "%.1f", seconds)));
-    }
-
-    /**
-     * Rolls back a failed join and throws: removes the node from the cluster, stops it and moves its data aside. If the
+     * Rolls back a failed join and returns its error: removes the node from the cluster, stops it and moves its data aside. If the
      * removal cannot be confirmed, the node may be a voter, so it keeps running with its data.
      */
-    private void rollBack(@Nullable PeerAddress contact, String why) throws IOException, InterruptedException {
+    private AgentException rollBack(@Nullable PeerAddress contact, String why)
+            throws IOException, InterruptedException {
         progress.endLine();
         String id = JoinTicket.read(folder).map(JoinTicket::memberId).orElse("");
         boolean removed = removeFromCluster(contact, id);
         if (!removed) {
-            throw new AgentException(
+            return new AgentException(
                     ExitCode.TIMEOUT,
                     "OUTCOME_UNKNOWN",
                     "The join did not complete (" + why
@@ -301,7 +232,7 @@ final class JoiningNode {
             background.stop(running.get(), STOP, () -> {});
         }
         Path aside = OldData.moveAside(folder);
-        throw new AgentException(
+        return new AgentException(
                 ExitCode.TIMEOUT,
                 "JOIN_FAILED",
                 "The join failed: " + why + ". The cluster has removed the node, and the token can be reused.",
@@ -310,12 +241,7 @@ final class JoiningNode {
 
     private boolean removeFromCluster(@Nullable PeerAddress contact, String id) {
         try {
-            if (contact == null) {
-                admin.call("DELETE", "/v1/members/" + id, null, CALL);
-            } else {
-                SSLContext tls = ClientCertificate.node(folder);
-                new AdminClient(new Endpoint.Remote(contact), tls).call("DELETE", "/v1/members/" + id, null, CALL);
-            }
+            (contact == null ? admin : members.apply(contact)).call("DELETE", "/v1/members/" + id, null, CALL);
             return true;
         } catch (AgentException e) {
             return e.code().equals("NOT_FOUND"); // the member has already been removed

@@ -1,0 +1,137 @@
+package io.quorlite.agent.cluster.recover;
+
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.cluster.pki.PkiDirectory;
+import io.quorlite.agent.host.config.Configuration;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.Peers;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.agent.support.progress.ProgressListener;
+import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The data of a stopped node, from which a cluster can be recovered after the permanent loss of its quorum. */
+public record StoppedReplica(DataFolder folder, LogPosition position) {
+    private static final int CALL_MILLIS = 3_000;
+
+    /** @throws AgentException if the node is running */
+    public static StoppedReplica in(DataFolder folder) throws IOException {
+        requireStopped(folder.root());
+        return new StoppedReplica(folder, QuorumLoss.inspect(folder.root()));
+    }
+
+    static void requireStopped(Path directory) throws IOException {
+        if (new BackgroundProcess(new DataFolder(directory)).process().isPresent()) {
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "RUNS",
+                    "The node in " + directory + " is still running.",
+                    "Stop it first: node-agent stop --data-dir " + directory);
+        }
+    }
+
+    public LogEnd end() {
+        return LogEnd.of(position);
+    }
+
+    public List<Member> otherMembers() {
+        return position.members().stream()
+                .filter(member -> member.id() != position.memberId())
+                .toList();
+    }
+
+    /**
+     * Makes this replica the only member of a new cluster, and returns that cluster's ID. The node's certificates are moved aside,
+     * because they contain the old cluster's ID. The CA is kept and issues new certificates at the node's next start.
+     */
+    public String forceNewCluster(ProgressListener progress) throws IOException {
+        long clusterId = Math.max(1, new SecureRandom().nextLong() >>> 1);
+        QuorumLoss.forceNewGroup(folder.root(), clusterId);
+        progress.done("new cluster", LeafIdentity.hex(clusterId) + " (was " + end().clusterId() + ")");
+        if (Files.isDirectory(folder.pki())) {
+            Path aside = new PkiDirectory(folder.pki()).setAside();
+            progress.done("certificates", "moved the old cluster's certificates to " + aside);
+        }
+        return LeafIdentity.hex(clusterId);
+    }
+
+    /**
+     * Refuses the recovery if another member of the old cluster is running. That member may be part of a working
+     * quorum, or may have a longer Raft log; the operator must stop it and compare the logs first.
+     *
+     * @param members connects to a member's admin port as this node
+     */
+    public void requireOthersStopped(Function<PeerAddress, AdminClient> members, ProgressListener progress) {
+        for (Member member : otherMembers()) {
+            NodeStatus status = fetchStatus(member, members);
+            if (status == null) {
+                progress.done(member.name(), "not reachable");
+            } else if (status.ready()) {
+                throw new AgentException(
+                        ExitCode.REFUSED_UNSAFE,
+                        "CLUSTER_WORKS",
+                        "Refused: " + member.name()
+                                + " is serving requests, so the cluster has quorum. Start this node; it catches up automatically.",
+                        "");
+            } else {
+                throw running(member, member.name() + " is running, so its Raft log cannot be compared. Stop it");
+            }
+        }
+    }
+
+    private @Nullable NodeStatus fetchStatus(Member member, Function<PeerAddress, AdminClient> members) {
+        if (!Files.exists(folder.pki().resolve("node.crt"))) {
+            return null; // a plaintext cluster has no admin port
+        }
+        NodeSettings settings = NodeSettings.of(
+                Configuration.load(Map.of(), Map.of(), folder.config()), folder.root(), "", "quorlite-cluster");
+        PeerAddress admin = new PeerAddress(
+                member.peerAddress().host(), settings.listenAdmin().port());
+        try {
+            return members.apply(admin).get("/v1/node", NodeStatus.class, Duration.ofMillis(CALL_MILLIS));
+        } catch (AgentException e) {
+            requireDown(member, e);
+            return null;
+        }
+    }
+
+    /**
+     * Refuses the recovery if a member whose status request failed may still be running: it responded with an
+     * error, for example about an expired certificate, or its Raft port accepts connections.
+     */
+    private static void requireDown(Member member, AgentException error) {
+        if (error.exitCode() != ExitCode.UNREACHABLE || Peers.acceptsConnections(member.peerAddress(), CALL_MILLIS)) {
+            throw running(
+                    member,
+                    "a process is listening at the address of " + member.name() + ", but its status cannot be queried: "
+                            + error.getMessage() + ". Stop that node");
+        }
+    }
+
+    private static AgentException running(Member member, String problem) {
+        return new AgentException(
+                ExitCode.REFUSED_UNSAFE,
+                "REPLICA_RUNS",
+                "Refused: " + problem
+                        + ", and pass its log position with --position (or its data directory with --compare).",
+                "To get the position: " + Suggestion.on(member.name(), "stop") + "; "
+                        + Suggestion.on(member.name(), "recover inspect -o json"));
+    }
+}
