@@ -2,7 +2,6 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.VersionProvider;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.host.config.Version;
 import io.quorlite.agent.support.error.ExitCode;
@@ -16,7 +15,7 @@ final class VersionCommand extends AgentCommand {
     public ExitCode execute() {
         String etcd = io.quorlite.etcd.EtcdServerConfig.DEFAULT_VERSION;
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "Version", new Result(Version.current(), etcd));
+            printResult("Version", new Result(Version.current(), etcd));
         } else if (global.output == OutputForm.QUIET) {
             out().println(Version.current());
         } else {

@@ -205,7 +205,7 @@ public final class BackgroundProcess {
         String last = "its admin API has not responded yet";
         while (System.nanoTime() < deadlineNanos) {
             try {
-                NodeStatus status = client.get("/v1/node", NodeStatus.class, CALL_TIMEOUT);
+                NodeStatus status = client.nodeStatus(CALL_TIMEOUT);
                 seen.accept(status);
                 if (status.ready() || !serving) {
                     return status;

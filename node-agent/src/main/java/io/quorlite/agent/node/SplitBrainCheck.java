@@ -132,8 +132,8 @@ final class SplitBrainCheck {
         if (peer.admin() == null) {
             return null;
         }
-        NodeStatus status = new AdminClient(Endpoint.parse("https://" + peer.admin()), tls)
-                .get("/v1/node", NodeStatus.class, LEADER_QUERY_TIMEOUT);
+        NodeStatus status =
+                new AdminClient(Endpoint.parse("https://" + peer.admin()), tls).nodeStatus(LEADER_QUERY_TIMEOUT);
         return status.clusterId().equals(clusterId) ? status.leaderId() : null;
     }
 

@@ -175,4 +175,9 @@ public record ClusterStatus(
         /** The code of the warning that an arbiter's heap limits the cluster's keys. */
         public static final String ARBITER_HEAP = "W-ARBITER-HEAP";
     }
+
+    /** Returns the cluster version. Release 0.1 does not report one. */
+    public Release clusterRelease() {
+        return Optional.ofNullable(clusterVersion).flatMap(Release::of).orElse(Release.FIRST);
+    }
 }

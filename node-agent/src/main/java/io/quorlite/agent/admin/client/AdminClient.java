@@ -1,5 +1,7 @@
 package io.quorlite.agent.admin.client;
 
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.admin.server.AdminServer;
 import io.quorlite.agent.host.config.DataFolder;
@@ -77,6 +79,19 @@ public final class AdminClient {
      */
     public <T> T get(String path, Class<T> type, Duration timeout) {
         return Json.read(call("GET", path, null, timeout), type);
+    }
+
+    /** Sends a POST request with an optional JSON body and parses the JSON response. Fails as {@link #get} does. */
+    public <T> T post(String path, @Nullable Object body, Class<T> type, Duration timeout) {
+        return Json.read(call("POST", path, body, timeout), type);
+    }
+
+    public NodeStatus nodeStatus(Duration timeout) {
+        return get("/v1/node", NodeStatus.class, timeout);
+    }
+
+    public ClusterStatus clusterStatus(Duration timeout) {
+        return get("/v1/status", ClusterStatus.class, timeout);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.quorlite.agent.admin.operations;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.CertificateOperations.AuthorityStatus;
 import io.quorlite.agent.admin.routes.CertificateOperations.CertificatesStatus;
@@ -16,7 +15,6 @@ import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.agent.cluster.pki.SpkiPin;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -83,7 +81,7 @@ public final class CertificateIssuance {
             throw notRenewable(
                     "is missing, corrupt or not a " + directory.role().label() + " certificate of Quorlite");
         }
-        String cluster = node.get("/v1/node", NodeStatus.class, timeout).clusterId();
+        String cluster = node.nodeStatus(timeout).clusterId();
         if (!cluster.equals(LeafIdentity.hex(holder.clusterId())) && !isInherited(holder)) {
             throw notRenewable("belongs to cluster " + LeafIdentity.hex(holder.clusterId())
                     + ", but the node belongs to cluster " + cluster);
@@ -136,7 +134,7 @@ public final class CertificateIssuance {
         IssueReply reply;
         try {
             directory.stage(keys.getPrivate());
-            reply = Json.read(node.call("POST", IssueRoute.PATH, request, timeout), IssueReply.class);
+            reply = node.post(IssueRoute.PATH, request, IssueReply.class, timeout);
         } catch (IOException | RuntimeException e) {
             try {
                 directory.abandon();

@@ -1,6 +1,5 @@
 package io.quorlite.agent.admin.operations;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.DefragRoute;
@@ -9,7 +8,6 @@ import io.quorlite.agent.admin.routes.DefragRoute.DefragResult;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.agent.support.progress.ProgressListener;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +84,7 @@ public record Defragmentation(
 
     /** Returns the next member to defragment. The current leader comes last. */
     private Optional<MemberStatus> next(Set<String> seen) {
-        List<MemberStatus> left = node.get("/v1/status", ClusterStatus.class, STEP_TIMEOUT).members().stream()
+        List<MemberStatus> left = node.clusterStatus(STEP_TIMEOUT).members().stream()
                 .filter(member -> !seen.contains(member.id()))
                 .toList();
         return left.stream()
@@ -116,8 +114,7 @@ public record Defragmentation(
             long left = TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime());
             DefragRequest request = new DefragRequest(
                     member == null ? null : member.id(), Math.max(1, Math.min(left, STEP.toSeconds())));
-            DefragResult result =
-                    Json.read(node.call("POST", DefragRoute.PATH, request, STEP_TIMEOUT), DefragResult.class);
+            DefragResult result = node.post(DefragRoute.PATH, request, DefragResult.class, STEP_TIMEOUT);
             before = before < 0 ? result.bytesBefore() : before;
             if (result.complete() || System.nanoTime() - endNanos >= 0) {
                 String error = result.complete() ? null : "timed out before all unused space was reclaimed";

@@ -294,7 +294,7 @@ public final class StatusSource implements AutoCloseable {
         AdminClient client = new AdminClient(Endpoint.parse("https://" + nodeRecord.admin()), node.tls());
         return withFallback(member, () -> {
             try {
-                return ClusterSummary.MemberResponse.of(client.get("/v1/node", NodeStatus.class, MEMBER_TIMEOUT));
+                return ClusterSummary.MemberResponse.of(client.nodeStatus(MEMBER_TIMEOUT));
             } catch (AgentException e) {
                 String message = String.valueOf(e.getMessage());
                 int reason = message.indexOf("not reachable: ");

@@ -5,7 +5,6 @@ import io.quorlite.agent.cli.common.BackupSource;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.S3Options;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.BackupCatalog;
 import io.quorlite.agent.data.backup.VerifiedFile;
@@ -60,7 +59,7 @@ public final class BackupCommand extends GroupCommand {
                 hasCa = decrypted.clusterCa() != null;
             }
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "Backup", BackupJson.Verified.of(file, verified, null, hasCa));
+                printResult("Backup", BackupJson.Verified.of(file, verified, null, hasCa));
             } else {
                 ProgressLines lines = new ProgressLines(this);
                 lines.done("verified", Sizes.format(verified.bytes()) + ", sha256 " + verified.sha256());

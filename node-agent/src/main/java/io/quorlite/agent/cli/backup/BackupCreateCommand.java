@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.BackupRoute;
 import io.quorlite.agent.admin.routes.ClusterCaRoute;
@@ -258,9 +257,8 @@ final class BackupCreateCommand extends AgentCommand {
         if (format != BackupFormat.ETCD) {
             return;
         }
-        List<DatabaseStatus> databases = node.get("/v1/node", NodeStatus.class, timeout(LIMIT))
-                .resources()
-                .databases();
+        List<DatabaseStatus> databases =
+                node.nodeStatus(timeout(LIMIT)).resources().databases();
         if (databases != null) {
             progress.done(
                     "NOT included",

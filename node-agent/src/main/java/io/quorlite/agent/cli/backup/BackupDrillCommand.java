@@ -4,10 +4,8 @@ import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.data.backup.continuous.RestoreDrill;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
@@ -18,11 +16,10 @@ final class BackupDrillCommand extends AgentCommand {
 
     @Override
     public ExitCode execute() {
-        RestoreDrill.Proof proof = Json.read(
-                AdminClients.open(this).call("POST", ContinuousBackupRoutes.DRILL, null, timeout(LIMIT)),
-                RestoreDrill.Proof.class);
+        RestoreDrill.Proof proof = AdminClients.open(this)
+                .post(ContinuousBackupRoutes.DRILL, null, RestoreDrill.Proof.class, timeout(LIMIT));
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "Drill", proof);
+            printResult("Drill", proof);
         } else {
             ProgressLines lines = new ProgressLines(this);
             lines.done("restored", "revision " + proof.revision() + " from " + proof.target() + ", on " + proof.node());

@@ -2,7 +2,6 @@ package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.S3Options;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.cluster.pki.LeafIdentity;
@@ -122,7 +121,7 @@ final class BackupListCommand extends AgentCommand {
             Result result = new Result(
                     entries.stream().map(BackupListCommand::listed).toList(),
                     spans.isEmpty() ? null : spans.stream().map(Span::of).toList());
-            Output.machine(out(), global.output, "Backups", result);
+            printResult("Backups", result);
         } else if (global.output == OutputForm.QUIET) {
             entries.forEach(entry -> out().println(entry.location()));
         } else if (entries.isEmpty() && spans.isEmpty()) {

@@ -3,7 +3,6 @@ package io.quorlite.agent.cli.backup;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.S3Options;
 import io.quorlite.agent.cli.common.SourceProgress;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.backup.BackupCatalog;
 import io.quorlite.agent.data.backup.BackupCatalog.Entry;
@@ -87,7 +86,7 @@ final class BackupPruneCommand extends AgentCommand {
         long bytes = surplus.stream().mapToLong(entry -> entry.object().bytes()).sum();
         List<String> files = surplus.stream().map(Entry::location).toList();
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "BackupPruning", new Result(bytes, dryRun, files));
+            printResult("BackupPruning", new Result(bytes, dryRun, files));
         } else {
             files.forEach(file -> out().println(file));
             if (global.output != OutputForm.QUIET) {

@@ -6,7 +6,6 @@ import io.quorlite.agent.admin.routes.BackupScheduleRoute.Change;
 import io.quorlite.agent.admin.routes.BackupScheduleRoute.Schedule;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.backup.BackupSettings;
 import io.quorlite.agent.data.backup.BackupStatus;
@@ -15,7 +14,6 @@ import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
-import io.quorlite.agent.support.http.Json;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +47,9 @@ final class BackupScheduleCommand extends AgentCommand {
         AdminClient node = AdminClients.open(this);
         Schedule schedule = change == null
                 ? node.get(BackupScheduleRoute.PATH, Schedule.class, timeout(LIMIT))
-                : Json.read(node.call("POST", BackupScheduleRoute.PATH, change, timeout(LIMIT)), Schedule.class);
+                : node.post(BackupScheduleRoute.PATH, change, Schedule.class, timeout(LIMIT));
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "BackupSchedule", schedule);
+            printResult("BackupSchedule", schedule);
         } else if (global.output == OutputForm.QUIET) {
             out().println(schedule.on() ? DurationText.format(Duration.ofSeconds(schedule.every())) : "off");
         } else {

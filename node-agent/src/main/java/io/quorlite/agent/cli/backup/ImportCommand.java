@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.RevisionRoute;
 import io.quorlite.agent.admin.routes.RevisionRoute.Raised;
@@ -15,7 +14,6 @@ import io.quorlite.agent.data.migration.KeyComparison;
 import io.quorlite.agent.data.migration.Sources;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.memory.HeapLimits;
@@ -107,7 +105,7 @@ public final class ImportCommand extends AgentCommand {
     }
 
     private void requireHeap(Contents contents) {
-        IndexMemory index = LocalEtcdEndpoint.status(this).resources().indexMemory();
+        IndexMemory index = AdminClients.open(this).nodeStatus(CALL).resources().indexMemory();
         if (index != null && contents.indexBytes() >= index.limitBytes()) {
             throw new AgentException(
                     ExitCode.NO_SPACE,
@@ -125,13 +123,12 @@ public final class ImportCommand extends AgentCommand {
      */
     private OptionalLong raiseRevisionAbove(long sourceRevision) {
         AdminClient node = AdminClients.open(this);
-        String version = node.get("/v1/status", ClusterStatus.class, CALL).clusterVersion();
-        if (version == null || Release.of(version).orElse(Release.FIRST).compareTo(new Release(0, 4)) < 0) {
+        if (node.clusterStatus(CALL).clusterRelease().compareTo(new Release(0, 4)) < 0) {
             return OptionalLong.empty();
         }
         Raised wanted = new Raised(sourceRevision + BackupFiles.REVISIONS_SKIPPED);
-        return OptionalLong.of(Json.read(node.call("POST", RevisionRoute.PATH, wanted, CALL), Raised.class)
-                .revision());
+        return OptionalLong.of(
+                node.post(RevisionRoute.PATH, wanted, Raised.class, CALL).revision());
     }
 
     private void printRevisionAdvice(CopySteps steps, KeyComparison comparison) {

@@ -24,10 +24,6 @@ final class LocalEtcdEndpoint {
         return EtcdConnection.open(address, NO_FILES).named("this cluster");
     }
 
-    static NodeStatus status(AgentCommand command) {
-        return AdminClients.open(command).get("/v1/node", NodeStatus.class, CALL);
-    }
-
     static String address(AgentCommand command) {
         AdminClient node = AdminClients.open(command);
         if (!(node.endpoint() instanceof Endpoint.Local local)) {
@@ -38,7 +34,7 @@ final class LocalEtcdEndpoint {
                             + " is a remote endpoint.",
                     "Run the command on that host, without --endpoint.");
         }
-        NodeStatus status = node.get("/v1/node", NodeStatus.class, CALL);
+        NodeStatus status = node.nodeStatus(CALL);
         Path socket = local.socket().resolveSibling("etcd.sock");
         return Files.exists(socket)
                 ? "unix://" + socket.toAbsolutePath()

@@ -5,7 +5,6 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.cluster.recover.LogEnd;
 import io.quorlite.agent.cluster.recover.ReplicaComparison;
@@ -46,7 +45,7 @@ public final class RecoverCommand extends GroupCommand {
         public ExitCode execute() throws Exception {
             LogEnd replica = StoppedReplica.in(folder()).end();
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "Replica", replica);
+                printResult("Replica", replica);
             } else {
                 out().print(table(List.of(replica)));
             }

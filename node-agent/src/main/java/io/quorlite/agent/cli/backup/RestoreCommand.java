@@ -28,7 +28,6 @@ import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.replication.Member;
@@ -305,8 +304,7 @@ public final class RestoreCommand extends AgentCommand {
         try {
             CreateTokenRequest request =
                     new CreateTokenRequest(null, restore.joiningNodes(), "auto", null, "created by restore");
-            return Json.read(
-                    AdminClients.local(this).call("POST", "/v1/tokens", request, timeout(LIMIT)), TokenReply.class);
+            return AdminClients.local(this).post("/v1/tokens", request, TokenReply.class, timeout(LIMIT));
         } catch (AgentException e) {
             return null;
         }

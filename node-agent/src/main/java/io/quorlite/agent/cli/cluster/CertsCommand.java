@@ -53,7 +53,7 @@ public final class CertsCommand extends GroupCommand {
             CertificatesStatus status =
                     AdminClients.open(this).get("/v1/certs", CertificatesStatus.class, timeout(LIMIT));
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "Certificates", status);
+                printResult("Certificates", status);
                 return ExitCode.OK;
             }
             Instant now = Instant.now();
@@ -165,7 +165,7 @@ public final class CertsCommand extends GroupCommand {
                                     timeout(LIMIT)),
                     CertificatesStatus.class);
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "Certificates", status);
+                printResult("Certificates", status);
             } else if (status.rotation() != null) {
                 out().println(hint(rotationText(status.rotation())));
                 List<String> due = issued(status, DUE);

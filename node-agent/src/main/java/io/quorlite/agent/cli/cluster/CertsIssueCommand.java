@@ -4,7 +4,6 @@ import io.quorlite.agent.admin.operations.CertificateIssuance;
 import io.quorlite.agent.admin.operations.CertificateIssuance.Outcome;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cluster.pki.CertificateRole;
 import io.quorlite.agent.cluster.pki.ExternalDirectory;
@@ -117,7 +116,7 @@ final class CertsIssueCommand extends AgentCommand {
 
     private void print(Outcome outcome) {
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "IssuedCertificate", outcome);
+            printResult("IssuedCertificate", outcome);
             return;
         }
         outcome.warnings().forEach(text -> err().println("WARNING: " + hint(text)));

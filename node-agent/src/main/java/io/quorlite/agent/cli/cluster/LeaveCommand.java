@@ -6,7 +6,6 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.host.config.DataFolder;
@@ -34,8 +33,8 @@ public final class LeaveCommand extends AgentCommand {
     @Override
     public ExitCode execute() throws Exception {
         AdminClient client = AdminClients.local(this);
-        NodeStatus self = client.get("/v1/node", NodeStatus.class, CALL);
-        ClusterStatus cluster = client.get("/v1/status", ClusterStatus.class, CALL);
+        NodeStatus self = client.nodeStatus(CALL);
+        ClusterStatus cluster = client.clusterStatus(CALL);
         if (cluster.members().size() == 1) {
             throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
@@ -67,9 +66,7 @@ public final class LeaveCommand extends AgentCommand {
     private void report(NodeStatus self, ClusterStatus cluster) {
         DataFolder folder = folder();
         if (global.output.isMachine()) {
-            Output.machine(
-                    out(),
-                    global.output,
+            printResult(
                     "Leave",
                     new Result(
                             self.name(),

@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.cluster;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.MemberOperations.LeaderDomain;
 import io.quorlite.agent.admin.routes.MemberOperations.LeaderResult;
@@ -47,14 +46,12 @@ public final class MemberCommands {
         String named(@Nullable String node) {
             return node != null
                     ? node
-                    : AdminClients.open(this)
-                            .get("/v1/node", NodeStatus.class, Duration.ofSeconds(10))
-                            .name();
+                    : AdminClients.open(this).nodeStatus(Duration.ofSeconds(10)).name();
         }
 
         void show(MemberResult result, String sentence) {
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "MemberChange", result);
+                printResult("MemberChange", result);
             } else if (global.output != OutputForm.QUIET) {
                 out().println(hint(sentence));
             }
@@ -178,9 +175,9 @@ public final class MemberCommands {
             }
             AdminClient client = AdminClients.open(this);
             MoveLeaderRequest body = new MoveLeaderRequest(node);
-            LeaderResult moved = Json.read(client.call("POST", "/v1/leader", body, timeout(LIMIT)), LeaderResult.class);
+            LeaderResult moved = client.post("/v1/leader", body, LeaderResult.class, timeout(LIMIT));
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "LeaderChange", moved);
+                printResult("LeaderChange", moved);
             } else if (global.output == OutputForm.QUIET) {
                 out().println(moved.leader());
             } else {

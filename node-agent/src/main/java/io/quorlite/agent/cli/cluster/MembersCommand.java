@@ -5,7 +5,6 @@ import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.support.error.ExitCode;
@@ -16,10 +15,9 @@ import picocli.CommandLine.Command;
 public final class MembersCommand extends AgentCommand {
     @Override
     public ExitCode execute() {
-        ClusterStatus status =
-                AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(Duration.ofSeconds(10)));
+        ClusterStatus status = AdminClients.open(this).clusterStatus(timeout(Duration.ofSeconds(10)));
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "MemberList", new AdminRoutes.MemberList(status.members()));
+            printResult("MemberList", new AdminRoutes.MemberList(status.members()));
             return ExitCode.OK;
         }
         if (global.output == OutputForm.QUIET) {

@@ -16,7 +16,6 @@ import io.quorlite.agent.cluster.pki.SpkiPin;
 import io.quorlite.agent.cluster.token.JoinToken;
 import io.quorlite.agent.host.config.DurationText;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.replication.PeerAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,16 +65,14 @@ public final class TokenCommands {
             Long ttlSeconds = ttl == null
                     ? null
                     : (Long) DurationText.parse("--ttl", ttl, "s").toSeconds();
-            TokenReply token = Json.read(
-                    AdminClients.open(this)
-                            .call(
-                                    "POST",
-                                    "/v1/tokens",
-                                    new CreateTokenRequest(ttlSeconds, uses, role, name, description),
-                                    timeout(LIMIT)),
-                    TokenReply.class);
+            TokenReply token = AdminClients.open(this)
+                    .post(
+                            "/v1/tokens",
+                            new CreateTokenRequest(ttlSeconds, uses, role, name, description),
+                            TokenReply.class,
+                            timeout(LIMIT));
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "Token", token);
+                printResult("Token", token);
             } else if (global.output == OutputForm.QUIET) {
                 out().println(token.token());
             } else {
@@ -112,7 +109,7 @@ public final class TokenCommands {
         public ExitCode execute() {
             TokenList all = AdminClients.open(this).get("/v1/tokens", TokenList.class, timeout(LIMIT));
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "TokenList", all);
+                printResult("TokenList", all);
                 return ExitCode.OK;
             }
             if (global.output == OutputForm.QUIET) {
@@ -162,7 +159,7 @@ public final class TokenCommands {
                     token.endpoints().stream().map(PeerAddress::toString).toList(),
                     token.pins().stream().map(SpkiPin::toString).toList());
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "TokenInspection", shown);
+                printResult("TokenInspection", shown);
             } else {
                 Output.fields(out(), shown);
             }

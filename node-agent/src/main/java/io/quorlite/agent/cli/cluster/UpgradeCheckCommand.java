@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.cluster;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -22,8 +21,7 @@ final class UpgradeCheckCommand extends AgentCommand {
         DataFolder folder = UpgradeCommand.local(this);
         AdminClient client = AdminClients.local(this);
         List<Finding> findings = UpgradeCheck.findings(
-                client.get("/v1/status", ClusterStatus.class, timeout(CALL)),
-                UpgradeCheck.Host.read(folder, client, CALL));
+                client.clusterStatus(timeout(CALL)), UpgradeCheck.Host.read(folder, client, CALL));
         FindingLines.show(this, "UpgradeReport", findings);
         return UpgradeCheck.exitCode(findings);
     }

@@ -71,7 +71,7 @@ public final class UpgradeCommand extends AgentCommand {
                             + change.get().to().version() + " was interrupted or is still in progress.",
                     "To resume: node-agent upgrade run; to roll back: node-agent upgrade rollback");
         }
-        show(this, AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL)), change.orElse(null));
+        show(this, AdminClients.open(this).clusterStatus(timeout(CALL)), change.orElse(null));
         return ExitCode.OK;
     }
 
@@ -91,7 +91,7 @@ public final class UpgradeCommand extends AgentCommand {
                             .toList(),
                     next,
                     failure == null ? null : failure.message());
-            Output.machine(command.out(), global.output, "Upgrade", result);
+            command.printResult("Upgrade", result);
             return;
         }
         if (global.output == OutputForm.QUIET) {
@@ -172,7 +172,7 @@ public final class UpgradeCommand extends AgentCommand {
          */
         private void showCluster(NodeUpgrade.Done done) {
             try {
-                ClusterStatus status = AdminClients.local(this).get("/v1/status", ClusterStatus.class, CALL);
+                ClusterStatus status = AdminClients.local(this).clusterStatus(CALL);
                 out().print(versions(status));
                 UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
                 if (!upgradeStatus.next().isEmpty() && done.to().equals(Version.current())) {
@@ -224,7 +224,7 @@ public final class UpgradeCommand extends AgentCommand {
         @Override
         public ExitCode execute() {
             AdminClient client = AdminClients.open(this);
-            ClusterStatus status = client.get("/v1/status", ClusterStatus.class, timeout(LIMIT));
+            ClusterStatus status = client.clusterStatus(timeout(LIMIT));
             UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
             if (upgradeStatus.state() == UpgradeStatus.State.UNDER_WAY) {
                 throw new AgentException(

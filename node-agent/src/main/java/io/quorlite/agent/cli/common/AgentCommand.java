@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.common;
 
+import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputErrors;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.DurationText;
@@ -58,6 +59,11 @@ public abstract class AgentCommand implements Callable<Integer> {
 
     public PrintWriter out() {
         return spec.commandLine().getOut();
+    }
+
+    /** Prints the command's result in the selected machine-readable format. */
+    public final void printResult(String kind, Record result) {
+        Output.machine(out(), global.output, kind, result);
     }
 
     public PrintWriter err() {

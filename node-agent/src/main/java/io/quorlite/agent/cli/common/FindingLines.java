@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cluster.upgrade.UpgradeCheck;
 import io.quorlite.agent.host.sysinfo.Finding;
@@ -31,7 +30,7 @@ public final class FindingLines {
     public static void show(AgentCommand command, String kind, List<Finding> findings) {
         GlobalOptions global = command.global;
         if (global.output.isMachine()) {
-            Output.machine(command.out(), global.output, kind, new Report(findings));
+            command.printResult(kind, new Report(findings));
             return;
         }
         Colours colours = Colours.of(global);

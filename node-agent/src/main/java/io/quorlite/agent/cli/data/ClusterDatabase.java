@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.admin.routes.DatabaseRoutes;
@@ -97,9 +96,8 @@ public record ClusterDatabase(java.sql.Connection connection) implements Databas
 
     private static SessionSource overTcp(
             AgentCommand command, AdminClient node, String name, Map<String, String> common) throws SessionException {
-        List<String> addresses = node.get("/v1/node", NodeStatus.class, command.timeout(CALL_TIMEOUT))
-                .addresses()
-                .client();
+        List<String> addresses =
+                node.nodeStatus(command.timeout(CALL_TIMEOUT)).addresses().client();
         Map<String, String> options = new HashMap<>(common);
         if (addresses.get(0).startsWith("https://")) {
             ClientCertificate.Files files = ClientCertificate.files(command.global, command.folder());

@@ -7,7 +7,6 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.NewFile;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.host.config.Sizes;
@@ -100,7 +99,7 @@ public final class DatabaseCommands {
         public ExitCode execute() {
             List<String> names = ClusterDatabase.names(this);
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "DatabaseList", new DatabaseRoutes.Names(names));
+                printResult("DatabaseList", new DatabaseRoutes.Names(names));
             } else {
                 names.forEach(out()::println);
                 if (global.output != OutputForm.QUIET) {
@@ -137,7 +136,7 @@ public final class DatabaseCommands {
             Confirmation.ask(this, "Delete database " + name + " and all its data?");
             String left = node.call("DELETE", DatabaseRoutes.pathOf(name), null, timeout(CALL));
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "DatabaseList", Json.read(left, DatabaseRoutes.Names.class));
+                printResult("DatabaseList", Json.read(left, DatabaseRoutes.Names.class));
             } else if (global.output != OutputForm.QUIET) {
                 out().println("Deleted database " + name + ".");
             }

@@ -149,7 +149,7 @@ public final class KvCommand extends GroupCommand {
 
         private void show(KeyRoutes.Page page) {
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "KeyList", page);
+                printResult("KeyList", page);
             }
             for (KeyRoutes.Key key : page.keys()) {
                 if (global.output == OutputForm.QUIET) {
@@ -204,7 +204,7 @@ public final class KvCommand extends GroupCommand {
 
         private void show(KeyRoutes.Event event) {
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "KeyEvent", event);
+                printResult("KeyEvent", event);
             } else if (global.output == OutputForm.QUIET) {
                 out().println(event.key());
             } else {
@@ -236,7 +236,7 @@ public final class KvCommand extends GroupCommand {
             } while (!after.isEmpty());
             if (global.output.isMachine()) {
 
-                Output.machine(out(), global.output, "StorageVersions", new Result(forms));
+                printResult("StorageVersions", new Result(forms));
                 return ExitCode.OK;
             }
             TextTable table = new TextTable("OBJECTS", "STORED AS");

@@ -7,7 +7,6 @@ import io.quorlite.agent.admin.routes.QuotaRoutes.QuotaView;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.host.config.Sizes;
@@ -39,7 +38,7 @@ public final class QuotaCommand extends GroupCommand {
 
         ExitCode print(QuotaList list, String text) {
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "QuotaList", list);
+                printResult("QuotaList", list);
                 return ExitCode.OK;
             }
             if (global.output == OutputForm.QUIET) {

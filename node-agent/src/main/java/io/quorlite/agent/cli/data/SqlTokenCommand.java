@@ -13,7 +13,6 @@ import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.host.config.DurationText;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -58,11 +57,10 @@ final class SqlTokenCommand extends GroupCommand {
                     ? null
                     : (Long) DurationText.parse("--ttl", ttl, "s").toSeconds();
             SqlTokenRequest request = new SqlTokenRequest(database, readOnly, seconds, description);
-            SqlTokenView token = Json.read(
-                    AdminClients.open(this).call("POST", SqlTokenRoutes.PATH, request, timeout(CALL)),
-                    SqlTokenView.class);
+            SqlTokenView token =
+                    AdminClients.open(this).post(SqlTokenRoutes.PATH, request, SqlTokenView.class, timeout(CALL));
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "SqlToken", token);
+                printResult("SqlToken", token);
                 return ExitCode.OK;
             }
             if (global.output != OutputForm.QUIET) {
@@ -81,7 +79,7 @@ final class SqlTokenCommand extends GroupCommand {
         public ExitCode execute() {
             SqlTokenList all = AdminClients.open(this).get(SqlTokenRoutes.PATH, SqlTokenList.class, timeout(CALL));
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "SqlTokenList", all);
+                printResult("SqlTokenList", all);
             } else if (global.output == OutputForm.QUIET) {
                 all.tokens().forEach(token -> out().println(token.id()));
             } else {

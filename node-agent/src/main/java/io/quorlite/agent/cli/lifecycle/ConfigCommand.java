@@ -2,7 +2,6 @@ package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.host.config.ConfigFiles;
@@ -71,7 +70,7 @@ public final class ConfigCommand extends GroupCommand {
                 Record result = origin
                         ? new WithOrigins(byPath(key -> shown(configuration, key)))
                         : new Values(byPath(key -> shown(configuration, key).text()));
-                Output.machine(out(), global.output, "Configuration", result);
+                printResult("Configuration", result);
                 return ExitCode.OK;
             }
             if (!origin) {
@@ -109,11 +108,8 @@ public final class ConfigCommand extends GroupCommand {
             }
             NodeSettings.of(load(this, options), folder.root(), "", "");
             if (global.output.isMachine()) {
-                Output.machine(
-                        out(),
-                        global.output,
-                        "ConfigurationCheck",
-                        new Checked(options.file(folder).toString(), 0));
+                printResult(
+                        "ConfigurationCheck", new Checked(options.file(folder).toString(), 0));
             } else {
                 out().println(options.file(folder) + ": no problems found");
             }
@@ -126,7 +122,7 @@ public final class ConfigCommand extends GroupCommand {
         @Override
         public ExitCode execute() {
             if (global.output == OutputForm.JSON) {
-                Output.machine(out(), global.output, "Configuration", new Values(byPath(SettingKey::defaultValue)));
+                printResult("Configuration", new Values(byPath(SettingKey::defaultValue)));
             } else {
                 out().print(ConfigFiles.template());
             }

@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
@@ -8,7 +7,6 @@ import io.quorlite.agent.admin.routes.RunningConfiguration.Change;
 import io.quorlite.agent.admin.routes.RunningConfiguration.State;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.backup.continuous.SharedSettings;
 import io.quorlite.agent.host.config.ConfigFiles;
@@ -21,7 +19,6 @@ import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.lifecycle.NodeSetup;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.members.Release;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +27,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,11 +79,7 @@ public final class ConfigSetCommand extends AgentCommand {
 
     /** Keeps the role out of the file until the upgrade is finalized, because release 0.3 does not start with an unknown key. */
     private void requireArbitersSupported() {
-        Release cluster = Optional.ofNullable(AdminClients.local(this)
-                        .get("/v1/status", ClusterStatus.class, timeout(CALL))
-                        .clusterVersion())
-                .flatMap(Release::of)
-                .orElse(Release.FIRST);
+        Release cluster = AdminClients.local(this).clusterStatus(timeout(CALL)).clusterRelease();
         if (cluster.compareTo(new Release(0, 4)) < 0) {
             throw new AgentException(
                     ExitCode.VERSION_SKEW,
@@ -125,8 +117,7 @@ public final class ConfigSetCommand extends AgentCommand {
 
     private Map<SettingKey, String> running(DataFolder folder, Map<SettingKey, String> wanted) {
         AdminClient node = AdminClients.local(this);
-        AdminRoutes.Reloaded reply =
-                Json.read(node.call("POST", "/v1/config/reload", null, timeout(CALL)), AdminRoutes.Reloaded.class);
+        AdminRoutes.Reloaded reply = node.post("/v1/config/reload", null, AdminRoutes.Reloaded.class, timeout(CALL));
         Map<SettingKey, String> states = new EnumMap<>(SettingKey.class);
         for (SettingKey key : wanted.keySet()) {
             Change change = reply.changes().stream()
@@ -176,7 +167,7 @@ public final class ConfigSetCommand extends AgentCommand {
         wanted.forEach((key, value) ->
                 settings.add(new Setting(key.path(), SettingText.shown(key, value), states.getOrDefault(key, ""))));
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "ConfigurationChange", new Result(dropIn.toString(), settings));
+            printResult("ConfigurationChange", new Result(dropIn.toString(), settings));
         } else if (global.output != OutputForm.QUIET) {
             settings.forEach(setting -> out().println(String.format(
                     Locale.ROOT, "%s = %s: %s", setting.key(), setting.value(), hint(setting.state()))));

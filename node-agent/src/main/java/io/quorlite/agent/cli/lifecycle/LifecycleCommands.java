@@ -3,7 +3,6 @@ package io.quorlite.agent.cli.lifecycle;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.host.config.DataFolder;
@@ -130,7 +129,7 @@ public final class LifecycleCommands {
 
     private static void say(AgentCommand command, String state, long pid, String time) {
         if (command.global.output.isMachine()) {
-            Output.machine(command.out(), command.global.output, "NodeProcess", new Result(state, pid));
+            command.printResult("NodeProcess", new Result(state, pid));
         } else if (command.global.output != OutputForm.QUIET) {
             command.out()
                     .println("node in " + command.folder().root() + " is " + state + time

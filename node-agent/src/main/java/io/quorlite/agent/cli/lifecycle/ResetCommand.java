@@ -4,7 +4,6 @@ import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
@@ -55,7 +54,7 @@ public final class ResetCommand extends AgentCommand {
         }
         Path aside = OldData.moveAside(folder);
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "Reset", new Result(aside.toString()));
+            printResult("Reset", new Result(aside.toString()));
         } else if (global.output == OutputForm.QUIET) {
             out().println(aside);
         } else {
@@ -73,7 +72,7 @@ public final class ResetCommand extends AgentCommand {
     private void requireSingleNode() {
         ClusterStatus cluster;
         try {
-            cluster = AdminClients.local(this).get("/v1/status", ClusterStatus.class, CALL);
+            cluster = AdminClients.local(this).clusterStatus(CALL);
         } catch (AgentException e) {
             throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,

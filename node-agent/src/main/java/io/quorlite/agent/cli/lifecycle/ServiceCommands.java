@@ -1,7 +1,6 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.host.service.InstalledService.InitSystem;
@@ -79,9 +78,7 @@ public final class ServiceCommands {
                 file.install(folder, account(folder));
             }
             if (global.output.isMachine()) {
-                Output.machine(
-                        out(),
-                        global.output,
+                printResult(
                         "Service",
                         new Installed(file.name(), file.path().toString(), file.content(), file.enable(), !dryRun));
                 return ExitCode.OK;
@@ -120,9 +117,7 @@ public final class ServiceCommands {
                 service.get().uninstall();
             }
             if (global.output.isMachine()) {
-                Output.machine(
-                        out(),
-                        global.output,
+                printResult(
                         "Service",
                         new Uninstalled(service.map(InstalledService::name).orElse(""), removed));
                 return ExitCode.OK;

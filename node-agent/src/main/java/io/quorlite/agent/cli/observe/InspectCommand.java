@@ -4,7 +4,6 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.NewFile;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.Sizes;
@@ -92,9 +91,7 @@ public final class InspectCommand extends AgentCommand {
     private void say(SupportBundle bundle, Path target) throws IOException {
         Set<String> files = bundle.files().keySet();
         if (global.output.isMachine()) {
-            Output.machine(
-                    out(),
-                    global.output,
+            printResult(
                     "SupportBundle",
                     new Result(target.toString(), files.stream().sorted().toList(), bundle.missing()));
         } else if (global.output == OutputForm.QUIET) {

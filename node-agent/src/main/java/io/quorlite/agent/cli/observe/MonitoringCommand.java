@@ -10,7 +10,6 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ClientCertificate;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cluster.pki.CertificateRole;
 import io.quorlite.agent.cluster.pki.EtcdCaller;
@@ -70,7 +69,7 @@ public final class MonitoringCommand extends GroupCommand {
         @Override
         public ExitCode execute() throws IOException, CertificateException {
             AdminClient node = AdminClients.open(this);
-            ClusterStatus status = node.get("/v1/status", ClusterStatus.class, timeout(CALL));
+            ClusterStatus status = node.clusterStatus(timeout(CALL));
             Path target = directory.toAbsolutePath().normalize();
             ExternalDirectory own = new ExternalDirectory(target.resolve("tls"), CertificateRole.METRICS);
             ScrapeConfiguration scrape = scrape(status, own);
@@ -185,9 +184,7 @@ public final class MonitoringCommand extends GroupCommand {
         private void say(
                 ScrapeConfiguration scrape, List<Path> written, @Nullable Outcome certificate, List<String> older) {
             if (global.output.isMachine()) {
-                Output.machine(
-                        out(),
-                        global.output,
+                printResult(
                         "Monitoring",
                         new Result(
                                 scrape.job(),

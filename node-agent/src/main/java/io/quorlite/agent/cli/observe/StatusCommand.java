@@ -1,13 +1,11 @@
 package io.quorlite.agent.cli.observe;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Colours;
 import io.quorlite.agent.cli.common.StatusTable;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.support.error.AgentException;
@@ -67,7 +65,7 @@ public final class StatusCommand extends AgentCommand {
                 out().print("\u001b[H\u001b[2J");
             }
             try {
-                last = show(client.get("/v1/status", ClusterStatus.class, CALL));
+                last = show(client.clusterStatus(CALL));
             } catch (AgentException e) {
                 last = e.exitCode();
                 out().println(hint(e.text())); // keep watching: the node may come back
@@ -89,7 +87,7 @@ public final class StatusCommand extends AgentCommand {
         long limitNanos = (given.compareTo(ELECTION) < 0 ? given : ELECTION).toNanos();
         long startNanos = System.nanoTime();
         while (true) {
-            ClusterStatus status = client.get("/v1/status", ClusterStatus.class, CALL);
+            ClusterStatus status = client.clusterStatus(CALL);
             boolean electing = status.hasNoLeader() && status.quorum().holds();
             if (!electing || System.nanoTime() - startNanos > limitNanos) {
                 return status;
@@ -105,8 +103,8 @@ public final class StatusCommand extends AgentCommand {
         while (System.nanoTime() < deadlineNanos) {
             try {
                 if (level == Wait.READY
-                        ? client.get("/v1/node", NodeStatus.class, CALL).ready()
-                        : isHighlyAvailable(client.get("/v1/status", ClusterStatus.class, CALL))) {
+                        ? client.nodeStatus(CALL).ready()
+                        : isHighlyAvailable(client.clusterStatus(CALL))) {
                     return;
                 }
                 last = level == Wait.READY
@@ -131,7 +129,7 @@ public final class StatusCommand extends AgentCommand {
 
     private ExitCode show(ClusterStatus status) {
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "ClusterStatus", status);
+            printResult("ClusterStatus", status);
         } else if (global.output == OutputForm.QUIET) {
             out().println(status.degraded() != null ? "degraded" : status.ha() ? "ha" : "ok");
         } else {

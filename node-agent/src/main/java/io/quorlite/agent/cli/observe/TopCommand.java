@@ -5,7 +5,6 @@ import io.quorlite.agent.admin.routes.TopRoute;
 import io.quorlite.agent.admin.server.StatusPage;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.observe.activity.ClusterUsage;
@@ -83,7 +82,7 @@ public final class TopCommand extends AgentCommand {
 
     private ExitCode show(ClusterUsage usage, boolean redraws) {
         if (global.output.isMachine()) {
-            Output.machine(out(), global.output, "ClusterUsage", usage);
+            printResult("ClusterUsage", usage);
         } else {
             String text = TopTables.of(
                     usage,

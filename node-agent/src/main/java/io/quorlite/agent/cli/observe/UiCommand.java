@@ -1,10 +1,8 @@
 package io.quorlite.agent.cli.observe;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.observe.page.PageServer;
 import io.quorlite.agent.support.error.ExitCode;
@@ -33,10 +31,10 @@ public final class UiCommand extends AgentCommand {
     @Override
     public ExitCode execute() throws Exception {
         AdminClient client = AdminClients.open(this);
-        String name = client.get("/v1/node", NodeStatus.class, CALL).name();
+        String name = client.nodeStatus(CALL).name();
         try (PageServer page = PageServer.start(port, path -> client.call("GET", path, null, CALL))) {
             if (global.output.isMachine()) {
-                Output.machine(out(), global.output, "StatusPage", new Result(page.address()));
+                printResult("StatusPage", new Result(page.address()));
             } else if (global.output == OutputForm.QUIET) {
                 out().println(page.address());
             } else {

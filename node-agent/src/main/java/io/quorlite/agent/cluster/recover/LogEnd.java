@@ -1,5 +1,6 @@
 package io.quorlite.agent.cluster.recover;
 
+import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.datastore.LogPosition;
 import java.util.List;
 
@@ -20,8 +21,8 @@ public record LogEnd(
         List<String> members) {
     public static LogEnd of(LogPosition position) {
         return new LogEnd(
-                hex(position.clusterId()),
-                hex(position.memberId()),
+                LeafIdentity.hex(position.clusterId()),
+                LeafIdentity.hex(position.memberId()),
                 position.name(),
                 position.lastTerm(),
                 position.lastIndex(),
@@ -35,9 +36,5 @@ public record LogEnd(
      */
     public boolean isAtLeastAsUpToDateAs(LogEnd other) {
         return lastTerm > other.lastTerm || lastTerm == other.lastTerm && lastIndex >= other.lastIndex;
-    }
-
-    private static String hex(long id) {
-        return String.format(java.util.Locale.ROOT, "%016x", id);
     }
 }

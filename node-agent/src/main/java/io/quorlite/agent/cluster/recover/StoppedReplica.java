@@ -105,7 +105,7 @@ public record StoppedReplica(DataFolder folder, LogPosition position) {
         PeerAddress admin = new PeerAddress(
                 member.peerAddress().host(), settings.listenAdmin().port());
         try {
-            return members.apply(admin).get("/v1/node", NodeStatus.class, Duration.ofMillis(CALL_MILLIS));
+            return members.apply(admin).nodeStatus(Duration.ofMillis(CALL_MILLIS));
         } catch (AgentException e) {
             requireDown(member, e);
             return null;

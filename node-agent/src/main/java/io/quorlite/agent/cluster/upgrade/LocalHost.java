@@ -97,10 +97,8 @@ final class LocalHost implements NodeHost {
         if (process.isEmpty()) {
             return Optional.empty();
         }
-        String version = AdminClient.local(folder)
-                .get("/v1/node", NodeStatus.class, CALL_TIMEOUT)
-                .identity()
-                .version();
+        String version =
+                AdminClient.local(folder).nodeStatus(CALL_TIMEOUT).identity().version();
         NodeBinary binary = NodeBinary.of(process.get().pid(), version);
         Optional<InstalledService> service = InstalledService.of(folder);
         return Optional.of(

@@ -2,7 +2,6 @@ package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.MemberStatus;
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.api.SettingList;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.data.backup.BackupStatus;
@@ -78,7 +77,7 @@ public final class UpgradeCheck {
             }
             return new Host(
                     Version.current(),
-                    client.get("/v1/node", NodeStatus.class, timeout).size().dbSizeBytes(),
+                    client.nodeStatus(timeout).size().dbSizeBytes(),
                     Files.getFileStore(folder.root()).getUsableSpace(),
                     former,
                     now);

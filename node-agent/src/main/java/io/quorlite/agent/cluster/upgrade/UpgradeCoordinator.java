@@ -58,11 +58,11 @@ final class UpgradeCoordinator {
 
     /** Returns the name of the node on this host. */
     String self() {
-        return node.get("/v1/node", NodeStatus.class, CALL_TIMEOUT).name();
+        return node.nodeStatus(CALL_TIMEOUT).name();
     }
 
     ClusterStatus status() {
-        return node.get("/v1/status", ClusterStatus.class, CALL_TIMEOUT);
+        return node.clusterStatus(CALL_TIMEOUT);
     }
 
     /**
@@ -205,7 +205,7 @@ final class UpgradeCoordinator {
     }
 
     private UpgradeLock lock(String self, ClusterStatus status) {
-        NodeStatus local = node.get("/v1/node", NodeStatus.class, CALL_TIMEOUT);
+        NodeStatus local = node.nodeStatus(CALL_TIMEOUT);
         String address = Files.exists(folder.etcdSocket())
                 ? "unix://" + folder.etcdSocket()
                 : local.addresses().client().get(0);

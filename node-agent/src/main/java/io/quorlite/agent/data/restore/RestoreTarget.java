@@ -1,7 +1,6 @@
 package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.admin.api.KeyWrite;
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
 import io.quorlite.agent.data.keys.KeyReader;
@@ -56,8 +55,7 @@ public final class RestoreTarget {
     }
 
     public long clusterId() {
-        return Long.parseUnsignedLong(
-                node.get("/v1/node", NodeStatus.class, timeout).clusterId(), 16);
+        return Long.parseUnsignedLong(node.nodeStatus(timeout).clusterId(), 16);
     }
 
     /** Reads the current keys with a prefix. They need not be from one revision, because each write is conditional. */

@@ -125,7 +125,7 @@ public final class JoiningNode {
 
     private @Nullable ClusterStatus clusterStatus() {
         try {
-            return admin.get("/v1/status", ClusterStatus.class, CALL);
+            return admin.clusterStatus(CALL);
         } catch (AgentException e) {
             return null; // the node is still starting
         }
@@ -151,7 +151,7 @@ public final class JoiningNode {
 
     private boolean serves() throws IOException {
         try {
-            NodeStatus status = admin.get("/v1/node", NodeStatus.class, CALL);
+            NodeStatus status = admin.nodeStatus(CALL);
             extendDeadline(status);
             return status.ready();
         } catch (AgentException e) {

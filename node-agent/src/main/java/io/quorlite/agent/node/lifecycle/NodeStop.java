@@ -55,7 +55,7 @@ public record NodeStop(DataFolder folder, ProcessHandle process) {
     public String quorumWarning() {
         AdminClient client = AdminClient.local(folder);
         try {
-            NodeStatus self = client.get("/v1/node", NodeStatus.class, STOP_CHECK_TIMEOUT);
+            NodeStatus self = client.nodeStatus(STOP_CHECK_TIMEOUT);
             return self.leaderId() == null
                     ? ""
                     : client.get("/v1/members/" + self.id() + "/stop", StopCheck.class, STOP_CHECK_TIMEOUT)

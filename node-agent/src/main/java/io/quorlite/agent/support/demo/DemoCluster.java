@@ -1,6 +1,5 @@
 package io.quorlite.agent.support.demo;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.server.StatusPage;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
@@ -121,8 +120,7 @@ public final class DemoCluster implements AutoCloseable {
         for (DemoNode node : nodes) {
             if (node.isAlive()) {
                 try {
-                    String id =
-                            node.admin().get("/v1/node", NodeStatus.class, CALL).leaderId();
+                    String id = node.admin().nodeStatus(CALL).leaderId();
                     return nodes.stream()
                             .filter(one -> one.isAlive() && one.id().equals(id))
                             .findFirst();
