@@ -23,7 +23,20 @@
 
   <dependencies>
     <!-- must be built first -->
-    <dependency><groupId>io.quorlite</groupId><artifactId>node-agent</artifactId></dependency>
+    <dependency>
+      <groupId>io.quorlite</groupId><artifactId>node-agent</artifactId>
+      <!-- the jars that node-agent/pom.xml deletes from lib; bin/archive fails if the two lists differ -->
+      <exclusions>
+        <exclusion><groupId>com.google.android</groupId><artifactId>annotations</artifactId></exclusion>
+        <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
+        <exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion>
+        <exclusion><groupId>com.google.guava</groupId><artifactId>listenablefuture</artifactId></exclusion>
+        <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
+        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-context</artifactId></exclusion>
+        <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId></exclusion>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

@@ -19,7 +19,11 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId></dependency>
+    <dependency>
+      <groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId>
+      <!-- Only gRPC's StatusProto uses these classes, for error details that etcd's API does not have. -->
+      <exclusions><exclusion><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -98,6 +102,19 @@
                   <zipfileset src="${org.bouncycastle:bcutil-jdk18on:jar}" excludes="${signature}"/>
                   <manifest><attribute name="Multi-Release" value="true"/></manifest>
                 </jar>
+              </target>
+            </configuration>
+          </execution>
+          <!-- Deletes the jars that are empty or have only annotations, which just the compiler reads; dist/pom.xml excludes them from the
+               bill of materials. Also deletes the excluded protos, which an earlier build may have copied. -->
+          <execution>
+            <id>unused</id><phase>package</phase><goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <delete>
+                  <fileset dir="${project.build.directory}/lib"
+                           includes="*annotations-*,jsr305-*,listenablefuture-*,grpc-context-*,proto-google-common-protos-*"/>
+                </delete>
               </target>
             </configuration>
           </execution>
