@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A change to users and roles that follows etcd's rules. Given the current {@link AuthState}, it produces a transaction
- * on system records (cluster metadata) that succeeds only if no other auth change has been applied in between.
+ * on system records that succeeds only if no other auth change has been applied in between.
  */
 @FunctionalInterface
 public interface AuthChange {

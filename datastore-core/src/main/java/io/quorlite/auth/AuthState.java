@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The users, the roles and whether authentication is enabled, as of one log index. This state is derived from the
- * system records (replicated cluster metadata) and is the same on every replica. Immutable and thread-safe.
+ * system records and is the same on every replica. Immutable and thread-safe.
  */
 public final class AuthState {
     /** The initial state: no users, no roles, authentication disabled. */
@@ -46,10 +46,7 @@ public final class AuthState {
         this.roles = roles;
     }
 
-    /**
-     * Builds the auth state from system records (replicated cluster metadata). Records that are unrelated to
-     * authentication are ignored.
-     */
+    /** Builds the auth state from system records. Records that are unrelated to authentication are ignored. */
     public static AuthState of(Collection<SystemRecord> records) {
         AuthState read = NONE;
         SortedMap<String, User> users = new TreeMap<>();
@@ -70,12 +67,12 @@ public final class AuthState {
         return new AuthState(read.version, read.state, users, roles);
     }
 
-    /** Returns whether the system record (cluster metadata entry) with this name is part of the auth state. */
+    /** Returns whether the system record with this name is part of the auth state. */
     public static boolean isOneOf(String record) {
         return record.startsWith(AuthRecords.PREFIX);
     }
 
-    /** Returns the auth state after the given system record (cluster metadata entry) has been written. */
+    /** Returns the auth state after the given system record has been written. */
     public AuthState with(SystemRecord written) {
         String name = written.name();
         if (name.startsWith(AuthRecords.USER)) {
@@ -91,7 +88,7 @@ public final class AuthState {
                 : this;
     }
 
-    /** Returns the auth state after the deletion of the system record (cluster metadata entry) with this name. */
+    /** Returns the auth state after the deletion of the system record with this name. */
     public AuthState without(String name) {
         if (name.startsWith(AuthRecords.USER)) {
             return new AuthState(version, state, changed(users, nameIn(name, AuthRecords.USER), null), roles);

@@ -49,8 +49,8 @@ public interface ClusterMembers {
     }
 
     /**
-     * Registers a cleanup that deletes a member's system records (replicated cluster metadata) after that member is
-     * removed from the cluster. The cleanup also runs for members that were removed before this call.
+     * Registers a cleanup that deletes a member's system records after that member is removed from the cluster. The
+     * cleanup also runs for members that were removed before this call.
      */
     default void clearWithMember(MemberBelongings belongings) {}
 

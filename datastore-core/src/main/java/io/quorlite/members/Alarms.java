@@ -27,10 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The cluster's alarms, stored in the replicated cluster metadata (system records). There are two kinds. A
- * <em>detected</em> alarm, such as a full disk, is published by a member about itself for as long as the condition
- * lasts, and affects only that member. A <em>raised</em> alarm, set by an operator or by the check for diverged
- * members, affects all members until it is cleared. Thread-safe; no method blocks.
+ * The cluster's alarms, stored in the system records. There are two kinds. A <em>detected</em> alarm, such as a full
+ * disk, is published by a member about itself for as long as the condition lasts, and affects only that member. A
+ * <em>raised</em> alarm, set by an operator or by the check for diverged members, affects all members until it is
+ * cleared. Thread-safe; no method blocks.
  */
 public final class Alarms implements MemberBelongings {
     /**
@@ -221,7 +221,7 @@ public final class Alarms implements MemberBelongings {
                         .orElse(CompletableFuture.completedFuture(false));
     }
 
-    /** Refreshes the cached set of raised alarm types. Call it after the replicated cluster metadata has changed. */
+    /** Refreshes the cached set of raised alarm types. Call it after the cluster metadata has changed. */
     public void changed() {
         raised = raised().map(Alarm::type).collect(Collectors.toUnmodifiableSet());
     }
@@ -269,8 +269,8 @@ public final class Alarms implements MemberBelongings {
     }
 
     /**
-     * Parses the alarm types that are stored in a cluster metadata record. Ignores unknown types, which a later release
-     * may have written.
+     * Parses the alarm types that are stored in a system record. Ignores unknown types, which a later release may have
+     * written.
      */
     private static Set<Type> types(SystemRecord known) {
         List<String> words = words(known);

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Read and write access to the system records: the replicated cluster metadata, stored as named, versioned values.
- * Thread-safe; no method blocks.
+ * Read and write access to the system records: the cluster metadata, stored as named, versioned values. Thread-safe; no
+ * method blocks.
  */
 public interface ClusterRecords {
     /** Returns the named record as applied on this member, or empty if it does not exist. */

@@ -129,8 +129,8 @@ public final class ClusterVersion {
     }
 
     /**
-     * Rereads the stored cluster version and notifies the listeners if it changed. Call it after the replicated cluster
-     * metadata has changed.
+     * Rereads the stored cluster version and notifies the listeners if it changed. Call it after the cluster metadata
+     * has changed.
      */
     public void changed() {
         Release now = recorded();

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A cleanup task that runs after members are removed. It deals with their entries in the replicated cluster metadata,
- * such as their certificates. Implementations must be thread-safe and must not block.
+ * A cleanup task that runs after members are removed. It deals with their entries in the cluster metadata, such as
+ * their certificates. Implementations must be thread-safe and must not block.
  */
 @FunctionalInterface
 public interface MemberBelongings {

@@ -8,16 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the system records (cluster metadata) that belong in a backup, and restores them. These are only the users,
- * the roles and the authentication setting. Stateless.
+ * Selects the system records that belong in a backup, and restores them. These are only the users, the roles and the
+ * authentication setting. Stateless.
  */
 public final class AuthBackup {
     private AuthBackup() {}
 
-    /**
-     * Returns the system records (cluster metadata) that go into a backup: the users, the roles and the authentication
-     * setting.
-     */
+    /** Returns the system records that go into a backup: the users, the roles and the authentication setting. */
     public static List<SystemRecord> of(List<SystemRecord> records) {
         return records.stream()
                 .filter(record -> AuthState.isOneOf(record.name()))
@@ -25,9 +22,9 @@ public final class AuthBackup {
     }
 
     /**
-     * Returns a system record (cluster metadata entry) that says "authentication disabled", to be added to a backup
-     * whose {@code records} have no authentication setting. Without that record, the cluster that the backup is
-     * restored into would keep its own setting. Returns an empty list if {@code records} already has a setting.
+     * Returns a system record that says "authentication disabled", to be added to a backup whose {@code records} have
+     * no authentication setting. Without that record, the cluster that the backup is restored into would keep its own
+     * setting. Returns an empty list if {@code records} already has a setting.
      */
     public static List<SystemRecord> missingState(List<SystemRecord> records) {
         return state(records) != null
@@ -36,8 +33,8 @@ public final class AuthBackup {
     }
 
     /**
-     * Returns the system records (cluster metadata) that a store has after a restore. The users, roles and
-     * authentication setting come from the backup; the store keeps its other records.
+     * Returns the system records that a store has after a restore. The users, roles and authentication setting come
+     * from the backup; the store keeps its other records.
      *
      * <p>Existing logins become invalid, and an {@link AuthChange} that was prepared before the restore fails its
      * version check. A backup that predates authentication has no such setting. The store then keeps its own users and

@@ -6,8 +6,8 @@ import io.quorlite.system.SystemTxn;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Percent-encodes user and role names, which may contain any character, for use in system records (replicated cluster
- * metadata). ASCII letters, digits and {@code -_.@:+} are not escaped. Stateless.
+ * Percent-encodes user and role names, which may contain any character, for use in system records. ASCII letters,
+ * digits and {@code -_.@:+} are not escaped. Stateless.
  */
 public final class NameEscaping {
     private static final String PLAIN = "-_.@:+";
@@ -42,7 +42,7 @@ public final class NameEscaping {
     }
 
     /**
-     * Returns the name of the system record (cluster metadata entry) that stores a user or role.
+     * Returns the name of the system record that stores a user or role.
      *
      * @throws AuthException if the result exceeds the length limit for record names
      */

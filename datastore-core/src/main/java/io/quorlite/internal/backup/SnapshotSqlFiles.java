@@ -122,8 +122,7 @@ final class SnapshotSqlFiles implements Closeable {
 
     /**
      * Resets the applied log index and term in each SQL database file, so that the file can be restored under another
-     * Raft log. Returns, by database ID, how many commit groups (transactions that share one log entry) each database
-     * has applied.
+     * Raft log. Returns, by database ID, how many commit groups each database has applied.
      */
     SortedMap<Long, Long> detach() throws IOException {
         TreeMap<Long, Long> commitGroupCounts = new TreeMap<>();

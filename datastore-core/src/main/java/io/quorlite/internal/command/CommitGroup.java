@@ -30,8 +30,8 @@ public record CommitGroup(
     }
 
     /**
-     * Returns whether {@code other} is the same commit group (SQL transactions that share one log entry), for example a
-     * copy read back from the log. The transactions' random seeds distinguish groups that are otherwise equal.
+     * Returns whether {@code other} is the same commit group, for example a copy read back from the log. The
+     * transactions' random seeds distinguish groups that are otherwise equal.
      */
     public boolean isSame(CommitGroup other) {
         return sequence == other.sequence

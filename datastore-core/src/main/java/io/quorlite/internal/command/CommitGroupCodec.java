@@ -69,9 +69,8 @@ final class CommitGroupCodec {
     }
 
     /**
-     * Numbers the distinct SQL strings of a commit group (transactions that share one log entry), so that each string
-     * is encoded only once. Returns a map from SQL string to number, and appends the strings to {@code inOrder} in the
-     * order of their numbers.
+     * Numbers the distinct SQL strings of a commit group, so that each string is encoded only once. Returns a map from
+     * SQL string to number, and appends the strings to {@code inOrder} in the order of their numbers.
      */
     private static Map<String, Integer> texts(CommitGroup group, List<String> inOrder) {
         Map<String, Integer> numbers = new TreeMap<>();

@@ -89,8 +89,8 @@ final class SystemTxnCodec {
     }
 
     /**
-     * Reads the name of a system record (cluster metadata entry). Non-ASCII bytes decode to replacement characters, so
-     * {@link SystemTxn} later rejects the name as invalid.
+     * Reads the name of a system record. Non-ASCII bytes decode to replacement characters, so {@link SystemTxn} later
+     * rejects the name as invalid.
      */
     private static String readName(ByteReader in) {
         return new String(in.blob(), StandardCharsets.US_ASCII);

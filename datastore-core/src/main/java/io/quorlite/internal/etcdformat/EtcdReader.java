@@ -88,8 +88,8 @@ public final class EtcdReader implements Closeable {
     }
 
     /**
-     * Returns the snapshot's users and roles, converted to system records (Quorlite's cluster metadata). The result is
-     * empty if the snapshot lacks the auth buckets, which etcd creates at startup.
+     * Returns the snapshot's users and roles, converted to system records. The result is empty if the snapshot lacks
+     * the auth buckets, which etcd creates at startup.
      */
     public List<SystemRecord> users() throws IOException {
         EtcdUsers users = new EtcdUsers();

@@ -76,8 +76,8 @@ public final class ClusterReassignment {
     }
 
     /**
-     * Returns, by SQL database id, how many commit groups (batches of SQL transactions) each database has applied,
-     * according to the system records in the key-value database {@code file}. A new SQL database has 0.
+     * Returns, by SQL database id, how many commit groups each database has applied, according to the system records in
+     * the key-value database {@code file}. A new SQL database has 0.
      */
     public static SortedMap<Long, Long> commitGroupCounts(Path file) {
         List<SystemRecord> records = StoreFile.records(file);
@@ -89,7 +89,7 @@ public final class ClusterReassignment {
 
     /**
      * Overwrites, in the key-value database {@code file}, the system records that count each SQL database's commit
-     * groups (batches of SQL transactions). The map's keys are database ids; other databases are not affected.
+     * groups. The map's keys are database ids; other databases are not affected.
      */
     public static void setCommitGroupCounts(Path file, Map<Long, Long> groupCounts) throws IOException {
         if (groupCounts.isEmpty()) {

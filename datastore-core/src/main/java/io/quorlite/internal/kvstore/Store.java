@@ -83,13 +83,13 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
          * Locates the SQL databases that follow the key-value database in the snapshot file {@code copy}.
          *
          * @throws io.quorlite.internal.storage.bundle.CorruptBundleException if they differ from the SQL databases
-         *     listed in the snapshot's system records (cluster metadata)
+         *     listed in the snapshot's system records
          */
         default Bundle appendedDatabases(Path copy) throws IOException {
             return new Bundle(0, List.of());
         }
 
-        /** Returns the system records (cluster metadata) in the snapshot file {@code copy}, sorted by name. */
+        /** Returns the system records in the snapshot file {@code copy}, sorted by name. */
         default List<SystemRecord> records(Path copy) throws IOException {
             return List.of();
         }
@@ -118,8 +118,8 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     void restoreLeases(Consumer<Lease> granted, BiConsumer<Bytes, Long> attached);
 
     /**
-     * Returns the system records (cluster metadata) that were loaded at startup, sorted by name. Call it once, before
-     * the first call of {@code begin}.
+     * Returns the system records that were loaded at startup, sorted by name. Call it once, before the first call of
+     * {@code begin}.
      */
     List<SystemRecord> takeRecords();
 

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * Raft group and do not count for the quorum. The leader keeps trying to connect to them, and adds each one to the
  * group when it responds.
  *
- * <p>The whole list is stored in one system record (an entry of the cluster metadata), so that concurrent additions are
- * detected as a conflict. Each member has one line, {@code id address learner|voter}. Thread-safe; no method blocks.
+ * <p>The whole list is stored in one system record, so that concurrent additions are detected as a conflict. Each
+ * member has one line, {@code id address learner|voter}. Thread-safe; no method blocks.
  */
 public final class ExpectedMembers {
     /** The maximum number of members that have been added but have not started yet. */

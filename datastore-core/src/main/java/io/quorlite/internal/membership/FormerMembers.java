@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the system records (cluster metadata) of removed members. The leader does this immediately after a removal.
- * If the leader fails before it has finished, the next leader continues. That needs no extra state, because the Raft
- * log lists the removed members. Thread-safe; no method blocks.
+ * Deletes the system records of removed members. The leader does this immediately after a removal. If the leader fails
+ * before it has finished, the next leader continues. That needs no extra state, because the Raft log lists the removed
+ * members. Thread-safe; no method blocks.
  */
 public final class FormerMembers {
     /**

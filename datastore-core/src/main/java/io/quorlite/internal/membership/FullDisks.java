@@ -12,10 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks which members' disks are full; members publish this in system records (replicated cluster metadata). A single
- * full disk affects only its member. Once the voters with free space no longer form a quorum, all members must reject
- * writes that grow the data. Otherwise no quorum might be able to append to the log, and even deletions could not
- * commit. Thread-safe.
+ * Tracks which members' disks are full; members publish this in system records. A single full disk affects only its
+ * member. Once the voters with free space no longer form a quorum, all members must reject writes that grow the data.
+ * Otherwise no quorum might be able to append to the log, and even deletions could not commit. Thread-safe.
  */
 public final class FullDisks implements MemberBelongings {
     private static final String PREFIX = "disk-full/";

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads and writes members' {@code MemberAttributes}, such as the requested role and failure domain, in the replicated
- * cluster metadata. Thread-safe.
+ * Reads and writes members' {@code MemberAttributes}, such as the requested role and failure domain, in the cluster
+ * metadata. Thread-safe.
  */
 public final class MemberRecords {
     /** The system record whose value is the leader domain, in UTF-8. */

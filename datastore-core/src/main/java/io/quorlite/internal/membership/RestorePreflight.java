@@ -17,9 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check before an online restore, which asks all members, through the replicated cluster metadata, whether they can
- * load a backup. A member whose release has no online restore never responds, which reveals that it would not
- * understand the restore's log entries. Thread-safe.
+ * The check before an online restore, which asks all members, through the cluster metadata, whether they can load a
+ * backup. A member whose release has no online restore never responds, which reveals that it would not understand the
+ * restore's log entries. Thread-safe.
  */
 public final class RestorePreflight {
     private static final String REQUEST = "restore/call";

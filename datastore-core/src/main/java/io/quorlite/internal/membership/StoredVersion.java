@@ -6,8 +6,8 @@ import io.quorlite.members.Release;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Access to the cluster version, which is stored in a system record (replicated cluster metadata). {@link #view} caches
- * the version for its readers. Thread-safe.
+ * Access to the cluster version, which is stored in a system record. {@link #view} caches the version for its readers.
+ * Thread-safe.
  */
 public final class StoredVersion {
     private final ClusterRecords records;

@@ -8,10 +8,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Decodes system records (replicated cluster metadata), and logs one warning for each version of a record that cannot
- * be decoded. Thread-safe.
- */
+/** Decodes system records, and logs one warning for each version of a record that cannot be decoded. Thread-safe. */
 final class UnreadableRecords {
     private static final Logger log = LoggerFactory.getLogger(UnreadableRecords.class);
 

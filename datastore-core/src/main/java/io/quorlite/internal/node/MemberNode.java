@@ -319,10 +319,7 @@ public final class MemberNode implements AutoCloseable {
                 state.revision());
     }
 
-    /**
-     * Returns the cluster version to assume until this member can read the version from the replicated cluster
-     * metadata.
-     */
+    /** Returns the cluster version to assume until this member can read the version from the cluster metadata. */
     private static Release assumedVersion(boolean foundsClusterAlone, boolean corrupt) {
         if (foundsClusterAlone) {
             return Release.THIS;

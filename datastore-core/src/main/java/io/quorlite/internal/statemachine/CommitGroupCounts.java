@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value state machine's bookkeeping of the SQL databases: which ones exist, and how many commit groups (batches
- * of SQL transactions) the log has delivered for each. A database file that has applied fewer is incomplete. This class
- * does not apply the commit groups. Used only by the apply thread.
+ * The key-value state machine's bookkeeping of the SQL databases: which ones exist, and how many commit groups the log
+ * has delivered for each. A database file that has applied fewer is incomplete. This class does not apply the commit
+ * groups. Used only by the apply thread.
  */
 final class CommitGroupCounts {
     /** The value of a count's record while the log has only some chunks of the next commit group. After a restart, the database needs those chunks again. */
@@ -31,8 +31,7 @@ final class CommitGroupCounts {
     private long changes;
 
     /**
-     * Loads the SQL databases and their numbers of commit groups (batches of SQL transactions) from the system records
-     * (replicated cluster metadata).
+     * Loads the SQL databases and their numbers of commit groups from the system records.
      *
      * @param records the in-memory system records. This constructor removes the records that hold the counts, because
      *     those change with every SQL commit and no other reader needs them
@@ -55,7 +54,7 @@ final class CommitGroupCounts {
         records.publish();
     }
 
-    /** Returns the number of commit groups (batches of SQL transactions) of each database, by id. */
+    /** Returns the number of commit groups of each database, by id. */
     SortedMap<Long, Long> counts() {
         return new TreeMap<>(counts);
     }

@@ -25,9 +25,9 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state machine: applies committed commands to the key space, the leases and the system records
- * (replicated cluster metadata). It is deterministic and uses no clock or randomness, so replicas that apply the same
- * commands to the same state get the same outcomes, rows and hash.
+ * The replicated state machine: applies committed commands to the key space, the leases and the system records. It is
+ * deterministic and uses no clock or randomness, so replicas that apply the same commands to the same state get the
+ * same outcomes, rows and hash.
  *
  * <p>Not thread-safe: only the apply thread may use it, except for {@link #leases()}, {@link #auth()} and the read
  * methods of {@link #records()}. All storage writes of one {@link #apply} call must become durable atomically.
@@ -149,8 +149,8 @@ public final class KvStateMachine {
     }
 
     /**
-     * Returns the table of system records (cluster metadata). Changes become visible to other threads only when the
-     * caller invokes {@link SystemTable#publish}, after committing them to the store.
+     * Returns the table of system records. Changes become visible to other threads only when the caller invokes
+     * {@link SystemTable#publish}, after committing them to the store.
      */
     public SystemTable records() {
         return records;
@@ -164,10 +164,7 @@ public final class KvStateMachine {
         return restore.staging();
     }
 
-    /**
-     * Returns the number of commit groups (batches of SQL transactions) of each SQL database, by database id. Apply
-     * thread only.
-     */
+    /** Returns the number of commit groups of each SQL database, by database id. Apply thread only. */
     public SortedMap<Long, Long> commitGroupCounts() {
         return commitGroups.counts();
     }

@@ -69,7 +69,7 @@ public sealed interface Outcome
     record Compacted(long compactRevision, long revision) implements Outcome {}
 
     /**
-     * A transaction on system records (replicated cluster metadata) was evaluated.
+     * A transaction on system records was evaluated.
      *
      * @param applied whether its conditions held; if not, nothing was changed
      */
@@ -99,8 +99,8 @@ public sealed interface Outcome
     record LoggedIn(Caller.User user, Bytes token) implements Outcome {}
 
     /**
-     * The outcome of a commit group (a batch of SQL transactions), which the key-value state machine only counts. Its
-     * SQL database applies it separately, and only then is its effect known.
+     * The outcome of a commit group, which the key-value state machine only counts. Its SQL database applies it
+     * separately, and only then is its effect known.
      */
     record CommitGroupOrdered(SqlEntry group) implements Outcome {}
 

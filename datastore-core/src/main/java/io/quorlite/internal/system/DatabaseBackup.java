@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Selects and restores the cluster metadata (system records) that describes the SQL databases in a backup: each
- * database's name, and its number of commit groups (transactions that share one log entry). Stateless.
+ * Selects and restores the system records that describes the SQL databases in a backup: each database's name, and its
+ * number of commit groups. Stateless.
  */
 public final class DatabaseBackup {
     private DatabaseBackup() {}
@@ -27,8 +27,8 @@ public final class DatabaseBackup {
     }
 
     /**
-     * Returns how many commit groups (transactions that share one log entry) each SQL database has according to
-     * {@code records}, by database id. Databases with none are omitted.
+     * Returns how many commit groups each SQL database has according to {@code records}, by database id. Databases with
+     * none are omitted.
      */
     public static SortedMap<Long, Long> commitGroupCounts(List<SystemRecord> records) {
         TreeMap<Long, Long> commitGroupCounts = new TreeMap<>();
@@ -42,12 +42,12 @@ public final class DatabaseBackup {
     }
 
     /**
-     * Returns the cluster metadata records that describe the SQL databases in a backup.
+     * Returns the system records that describe the SQL databases in a backup.
      *
      * @param records all metadata records of the store
-     * @param commitGroupCounts by database id, the number of commit groups (log entries with SQL transactions) in each database
-     *     file of the backup. A count may exceed that in {@code records}, because the files are copied slightly later.
-     *     Databases that are not listed are left out.
+     * @param commitGroupCounts by database id, the number of commit groups in each database file of the backup. A count
+     *     may exceed that in {@code records}, because the files are copied slightly later. Databases that are not
+     *     listed are left out.
      */
     public static List<SystemRecord> of(List<SystemRecord> records, SortedMap<Long, Long> commitGroupCounts) {
         List<SystemRecord> kept = new ArrayList<>();
@@ -77,7 +77,7 @@ public final class DatabaseBackup {
      * database id that the store assigned before the restore. Database files are named by id, so no restored file gets
      * the name of an existing file.
      *
-     * @param former all cluster metadata records of the store before the restore
+     * @param former all system records of the store before the restore
      */
     public static long idOffset(List<SystemRecord> former) {
         return former.stream()
@@ -88,8 +88,8 @@ public final class DatabaseBackup {
     }
 
     /**
-     * Returns the cluster metadata records that a store has after a restore: its own records, with the backup's SQL
-     * databases replacing the existing ones. If the backup has no SQL databases, the existing ones are kept.
+     * Returns the system records that a store has after a restore: its own records, with the backup's SQL databases
+     * replacing the existing ones. If the backup has no SQL databases, the existing ones are kept.
      *
      * @param former all metadata records of the store before the restore
      * @param backup the metadata records in the backup

@@ -13,18 +13,18 @@ import java.util.regex.Pattern;
  * @param id the id used in the log and in file names; never reused, even for a later database of the same name
  */
 public record DatabaseRecord(String name, long id) {
-    /** The name prefix of the cluster metadata records that list the SQL databases; the database's name follows. */
+    /** The name prefix of the system records that list the SQL databases; the database's name follows. */
     public static final String PREFIX = "sql/";
 
     /**
-     * The name prefix of the cluster metadata record that counts an SQL database's commit groups (transactions that
-     * share one log entry); the database id in hex follows. The count is stored as the record's version, and the value is empty unless the next commit group is incomplete.
+     * The name prefix of the system record that counts an SQL database's commit groups; the database id in hex follows.
+     * The count is stored as the record's version, and the value is empty unless the next commit group is incomplete.
      */
     public static final String COUNT_PREFIX = "sql-rounds/";
 
     /**
-     * The name of the cluster metadata record that holds the last id assigned to an SQL database. It remains when
-     * databases are dropped, so that ids are never reused.
+     * The name of the system record that holds the last id assigned to an SQL database. It remains when databases are
+     * dropped, so that ids are never reused.
      */
     public static final String LAST_ID = "sql-last-id";
 
@@ -36,15 +36,12 @@ public record DatabaseRecord(String name, long id) {
         return NAME.matcher(name).matches();
     }
 
-    /** Returns the name of the cluster metadata record that describes the SQL database {@code name}. */
+    /** Returns the name of the system record that describes the SQL database {@code name}. */
     public static String recordOf(String name) {
         return PREFIX + name;
     }
 
-    /**
-     * Returns the name of the cluster metadata record that counts the commit groups (transactions that share one log
-     * entry) of the SQL database with this id.
-     */
+    /** Returns the name of the system record that counts the commit groups of the SQL database with this id. */
     public static String countOf(long id) {
         return COUNT_PREFIX + Long.toHexString(id);
     }

@@ -70,8 +70,8 @@ public final class SystemTable {
     }
 
     /**
-     * Returns the cluster metadata record with this name, or null if there is none. Changes made since the last
-     * {@link #publish} are not visible.
+     * Returns the system record with this name, or null if there is none. Changes made since the last {@link #publish}
+     * are not visible.
      */
     public @Nullable SystemRecord get(String name) {
         return published.get(name);

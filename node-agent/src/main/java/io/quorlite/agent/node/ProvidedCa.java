@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Temporarily stores the CA certificate and key that the user supplied to {@code node-agent init}. They stay in
- * {@code pki/} until the node has written them to the replicated cluster metadata, and are then deleted.
+ * {@code pki/} until the node has written them to the cluster metadata, and are then deleted.
  */
 public final class ProvidedCa {
     private static final String CERTIFICATE = "given-ca.crt";

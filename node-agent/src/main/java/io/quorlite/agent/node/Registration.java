@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes this node's admin API address, version, failure domain and arbiter role in the replicated cluster metadata, retrying on a
- * background thread until that succeeds. Thread-safe.
+ * Publishes this node's admin API address, version, failure domain and arbiter role in the cluster metadata, retrying
+ * on a background thread until that succeeds. Thread-safe.
  */
 final class Registration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
@@ -119,8 +119,8 @@ final class Registration implements AutoCloseable {
     }
 
     /**
-     * Sets the system record (an entry of the replicated cluster metadata) {@code name} to {@code value}, unless it
-     * already has that value. Returns false if a concurrent write conflicted.
+     * Sets the system record {@code name} to {@code value}, unless it already has that value. Returns false if a
+     * concurrent write conflicted.
      */
     private static boolean committed(SystemRecords records, String name, Bytes value)
             throws ExecutionException, TimeoutException, InterruptedException {

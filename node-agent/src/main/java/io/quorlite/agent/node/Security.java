@@ -142,7 +142,7 @@ final class Security implements AutoCloseable {
 
     /**
      * Creates the cluster's CA and this node's certificates if they do not exist yet. Then starts tracking the trusted
-     * CAs and revocations in the replicated cluster metadata.
+     * CAs and revocations in the cluster metadata.
      */
     void begin(Datastore store) throws IOException {
         RestoredCa.commit(

@@ -83,10 +83,7 @@ public final class ApplyBatch implements StoreState.Batch {
      */
     public record EntryResults(long term, List<Proposal> proposals, List<Outcome> outcomes) {}
 
-    /**
-     * A commit group (SQL transactions that share one log entry), with its approximate size in bytes and the index and
-     * term of that entry.
-     */
+    /** A commit group, with its approximate size in bytes and the index and term of that entry. */
     public record OrderedCommitGroup(SqlEntry group, long bytes, long index, long term) {}
 
     @Override
@@ -191,7 +188,7 @@ public final class ApplyBatch implements StoreState.Batch {
         return loading;
     }
 
-    /** Returns the batch's commit groups (SQL transactions that share one log entry), in log order. */
+    /** Returns the batch's commit groups, in log order. */
     public List<OrderedCommitGroup> commitGroups() {
         return commitGroups;
     }

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link SystemRecords}, the replicated cluster metadata: reads are local, and writes go through the Raft
- * log. Writes are exempt from the storage quota and also work on a learner, which must be able to publish its own
- * attributes. Thread-safe; does not block.
+ * Implements {@link SystemRecords}, the cluster metadata: reads are local, and writes go through the Raft log. Writes
+ * are exempt from the storage quota and also work on a learner, which must be able to publish its own attributes.
+ * Thread-safe; does not block.
  */
 public final class SystemCalls implements SystemRecords {
     private static final Logger log = LoggerFactory.getLogger(SystemCalls.class);
@@ -30,7 +30,7 @@ public final class SystemCalls implements SystemRecords {
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /**
-     * Creates the API for system records (replicated cluster metadata).
+     * Creates the API for system records.
      *
      * @param table supplies the current table of system records; installing a snapshot replaces that table with a new
      *     object
@@ -72,8 +72,7 @@ public final class SystemCalls implements SystemRecords {
     }
 
     /**
-     * Notifies the listeners that changes to the system records (cluster metadata) are visible on this member. Called
-     * on the apply thread.
+     * Notifies the listeners that changes to the system records are visible on this member. Called on the apply thread.
      */
     public void changed() {
         for (Runnable listener : listeners) {

@@ -481,7 +481,7 @@ public final class StoreState implements AutoCloseable {
         return position == null ? 0 : position.appliedIndex();
     }
 
-    /** Returns the system records (replicated cluster metadata) stored in the snapshot file {@code copy}. */
+    /** Returns the system records stored in the snapshot file {@code copy}. */
     List<SystemRecord> records(Path copy) throws IOException {
         return stores.records(copy);
     }
@@ -519,8 +519,8 @@ public final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Returns how many commit groups (SQL transactions that share one log entry) the log has committed for each SQL
-     * database, by database id. Only for the apply thread.
+     * Returns how many commit groups the log has committed for each SQL database, by database id. Only for the apply
+     * thread.
      */
     public SortedMap<Long, Long> sqlCommitGroups() {
         return opened.machine.commitGroupCounts();

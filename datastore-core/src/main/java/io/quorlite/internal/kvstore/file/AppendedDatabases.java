@@ -20,7 +20,7 @@ public final class AppendedDatabases {
 
     /**
      * Locates the SQL databases that follow the key-value database in {@code file}. Checks that they are exactly the
-     * SQL databases listed in the key-value database's system records (cluster metadata).
+     * SQL databases listed in the key-value database's system records.
      *
      * @param end the file offset at which the appended databases end
      * @throws CorruptBundleException if a database is missing or unexpected

@@ -18,7 +18,7 @@ public final class PinnedDatabase {
         return file.query(connection -> StorePosition.of(MetaTable.read(connection)));
     }
 
-    /** Returns the system records (cluster metadata), sorted by name. */
+    /** Returns the system records, sorted by name. */
     public static List<SystemRecord> records(PinnedFile file) throws IOException {
         return file.query(connection -> SqliteRecords.load(connection, new RecordSum()));
     }

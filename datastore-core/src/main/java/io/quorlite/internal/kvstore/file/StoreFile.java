@@ -72,14 +72,13 @@ public final class StoreFile {
      * Creates a backup from a copy of a member's database. The backup contains the clients' data, users and roles, the
      * prefix quotas, the list of SQL databases, and a metadata table.
      *
-     * <p>All other system records (cluster metadata) are left out, because they include CA keys and tokens. All rows
-     * are rewritten, so no deleted data remains in free pages.
+     * <p>All other system records are left out, because they include CA keys and tokens. All rows are rewritten, so no
+     * deleted data remains in free pages.
      *
      * @param copy a file that is not in use; if this call is interrupted, the file can be used only to repeat the call
      * @param backup must not exist, or must be empty
      * @param metadata the backup's metadata as name-value pairs
-     * @param groupCounts the number of commit groups (batches of SQL transactions) of each SQL database in the backup,
-     *     by database id
+     * @param groupCounts the number of commit groups of each SQL database in the backup, by database id
      */
     public static void toBackup(
             Path copy, Path backup, Map<String, String> metadata, SortedMap<Long, Long> groupCounts, Throttle throttle)
@@ -207,8 +206,8 @@ public final class StoreFile {
 
     /**
      * Converts a backup in place into the database of a running cluster. The cluster keeps its applied log index.
-     * Users, roles and the list of SQL databases come from the backup; all other system records (cluster metadata) are
-     * kept from the cluster. The store continues at {@code revision}, and all earlier revisions are compacted.
+     * Users, roles and the list of SQL databases come from the backup; all other system records are kept from the
+     * cluster. The store continues at {@code revision}, and all earlier revisions are compacted.
      *
      * @param old the metadata of the database that is being replaced
      */
@@ -290,17 +289,14 @@ public final class StoreFile {
         }
     }
 
-    /** Returns the system records (cluster metadata) in a key-value database file, sorted by name. */
+    /** Returns the system records in a key-value database file, sorted by name. */
     public static List<SystemRecord> records(Path file) {
         try (StoreFileReader reader = StoreFileReader.open(file)) {
             return reader.records();
         }
     }
 
-    /**
-     * Returns the system records (cluster metadata) of a stopped member, or null if reading them would modify the
-     * member's database.
-     */
+    /** Returns the system records of a stopped member, or null if reading them would modify the member's database. */
     public static @Nullable List<SystemRecord> recordsOfStopped(Path file) throws IOException {
         return StoppedDatabase.read(file, connection -> SqliteRecords.load(connection, new RecordSum()));
     }

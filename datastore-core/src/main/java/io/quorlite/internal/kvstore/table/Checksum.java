@@ -62,7 +62,7 @@ public final class Checksum {
         return crc.getValue();
     }
 
-    /** Returns a non-negative checksum of a system record (an entry of the cluster metadata). */
+    /** Returns a non-negative checksum of a system record. */
     public long ofRecord(SystemRecord record) {
         byte[] name = record.name().getBytes(StandardCharsets.UTF_8);
         crc.reset();

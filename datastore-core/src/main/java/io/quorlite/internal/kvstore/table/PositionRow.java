@@ -9,7 +9,7 @@ package io.quorlite.internal.kvstore.table;
  * @param revision the newest complete main revision
  * @param compactRevision the compacted revision, -1 if there was no compaction
  * @param sweptRevision the compacted revision up to which superseded rows have been physically deleted
- * @param records the total number of history rows, leases and system records (cluster metadata)
+ * @param records the total number of history rows, leases and system records
  * @param recordSum the sum of their checksums modulo 2^64, which detects rows that are missing entirely
  */
 public record PositionRow(

@@ -23,7 +23,7 @@ public final class Schema implements Tables<HistoryRowReader> {
      */
     public static final int APPLICATION_ID = 0x514c4442;
 
-    /** The current schema version. Version 2 added the table of system records (cluster metadata). */
+    /** The current schema version. Version 2 added the table of system records. */
     public static final int VERSION = 2;
 
     /**
@@ -113,7 +113,7 @@ public final class Schema implements Tables<HistoryRowReader> {
         return version;
     }
 
-    /** Returns whether schema {@code version} has the table of system records (cluster metadata). */
+    /** Returns whether schema {@code version} has the table of system records. */
     static boolean hasSystemRecords(long version) {
         return version >= 2;
     }

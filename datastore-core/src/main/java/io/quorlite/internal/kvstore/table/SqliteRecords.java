@@ -12,10 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The SQLite table of system records (replicated cluster metadata). Used only by the apply thread; changes are part of
- * the open transaction.
- */
+/** The SQLite table of system records. Used only by the apply thread; changes are part of the open transaction. */
 public final class SqliteRecords {
     private static final String INSERT = "INSERT INTO system (name, version, checksum, value) VALUES (?, ?, ?, ?)";
 
@@ -30,8 +27,8 @@ public final class SqliteRecords {
     }
 
     /**
-     * Loads and verifies all system records (cluster metadata), sorted by name. Returns an empty list if the database's
-     * schema version has no table for them.
+     * Loads and verifies all system records, sorted by name. Returns an empty list if the database's schema version has
+     * no table for them.
      */
     public static List<SystemRecord> load(Connection connection, RecordSum sum) throws SQLException {
         List<SystemRecord> records = new ArrayList<>();
@@ -93,10 +90,7 @@ public final class SqliteRecords {
         }
     }
 
-    /**
-     * Deletes a system record (an entry of the cluster metadata). Returns the deleted record's checksum, or null if
-     * there was no such record.
-     */
+    /** Deletes a system record. Returns the deleted record's checksum, or null if there was no such record. */
     private @Nullable Long remove(String name) {
         writer.requireOpen();
         try {

@@ -13,8 +13,8 @@ import java.io.UncheckedIOException;
 
 /**
  * Applies the Raft log to the SQL databases, after the key-value store has applied it. The key-value store records
- * which SQL databases exist and how many commit groups (SQL transactions that share one log entry) each must contain.
- * If a database contains fewer at startup, the log is replayed to it. Has no cost if there are no SQL databases.
+ * which SQL databases exist and how many commit groups each must contain. If a database contains fewer at startup, the
+ * log is replayed to it. Has no cost if there are no SQL databases.
  *
  * <p>Used only by the apply thread, except for {@link #completeIndex}, {@link #awaitDone}, {@link #closing},
  * {@link #persist}, {@link #closeIdle}, {@link #retryCheckpoints} and {@link #stop}.

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, drops and looks up SQL databases by name. The names are stored in system records (replicated cluster
- * metadata). Thread-safe; no method blocks.
+ * Creates, drops and looks up SQL databases by name. The names are stored in system records. Thread-safe; no method
+ * blocks.
  */
 public final class DatabaseCatalog {
     /** The maximum number of SQL databases in a cluster. */

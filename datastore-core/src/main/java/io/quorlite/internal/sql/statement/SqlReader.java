@@ -172,10 +172,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         }
     }
 
-    /**
-     * Returns the sequence number of the last commit group (a batch of SQL transactions) visible in the current read
-     * transaction.
-     */
+    /** Returns the sequence number of the last commit group visible in the current read transaction. */
     public long sequence() {
         return sequence;
     }

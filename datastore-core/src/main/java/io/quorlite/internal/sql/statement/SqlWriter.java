@@ -240,10 +240,7 @@ public final class SqlWriter implements AutoCloseable {
         }
     }
 
-    /**
-     * Opens the SQLite savepoint that encloses one client transaction within a commit group (a batch of SQL
-     * transactions).
-     */
+    /** Opens the SQLite savepoint that encloses one client transaction within a commit group. */
     public void savepoint() throws SQLException {
         run("SAVEPOINT " + SAVEPOINT, List.of(), RowSink.DISCARD);
     }

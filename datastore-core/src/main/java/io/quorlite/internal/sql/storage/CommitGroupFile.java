@@ -15,15 +15,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue on disk for committed but not yet applied commit groups (batches of SQL transactions). The file is
- * unlinked as soon as it is open, so it never outlives the process. Not thread-safe.
+ * A FIFO queue on disk for committed but not yet applied commit groups. The file is unlinked as soon as it is open, so
+ * it never outlives the process. Not thread-safe.
  */
 final class CommitGroupFile implements AutoCloseable {
     private static final RequestId NO_REQUEST = new RequestId(0, 0);
 
     /**
-     * The size of the header that precedes each commit group (a batch of SQL transactions) in the file: encoded length,
-     * heap size, log index and term.
+     * The size of the header that precedes each commit group in the file: encoded length, heap size, log index and
+     * term.
      */
     private static final int HEADER_BYTES = Integer.BYTES + 3 * Long.BYTES;
 
@@ -80,7 +80,7 @@ final class CommitGroupFile implements AutoCloseable {
         return known;
     }
 
-    /** Removes and returns the oldest commit group (a batch of SQL transactions). The queue must not be empty. */
+    /** Removes and returns the oldest commit group. The queue must not be empty. */
     Entry next() throws IOException {
         ByteBuffer header = read(HEADER_BYTES);
         int length = header.getInt();
@@ -107,7 +107,7 @@ final class CommitGroupFile implements AutoCloseable {
         return read.flip();
     }
 
-    /** Discards all queued commit groups (batches of SQL transactions). */
+    /** Discards all queued commit groups. */
     @Override
     public void close() throws IOException {
         FileChannel known = channel;

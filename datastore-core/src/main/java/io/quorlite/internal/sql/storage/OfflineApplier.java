@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the remaining commit groups (batches of SQL transactions) in a stopped member's Raft log to its SQL
- * databases, before the log is discarded. Not thread-safe.
+ * Applies the remaining commit groups in a stopped member's Raft log to its SQL databases, before the log is discarded.
+ * Not thread-safe.
  */
 public final class OfflineApplier implements AutoCloseable {
     private final Map<Long, Long> expectedCounts;
@@ -28,8 +28,8 @@ public final class OfflineApplier implements AutoCloseable {
      * Opens the SQL databases of a stopped member.
      *
      * @param directory the directory that contains the databases
-     * @param expectedCounts the number of commit groups (batches of SQL transactions) that each database should have
-     *     applied at log index {@code index}, by database id
+     * @param expectedCounts the number of commit groups that each database should have applied at log index
+     *     {@code index}, by database id
      */
     public OfflineApplier(Path directory, Map<Long, Long> expectedCounts, long index) throws IOException {
         this.expectedCounts = expectedCounts;
@@ -45,7 +45,7 @@ public final class OfflineApplier implements AutoCloseable {
         return completeIndex;
     }
 
-    /** Applies the commit groups (batches of SQL transactions) in a log entry. Must be called in log order. */
+    /** Applies the commit groups in a log entry. Must be called in log order. */
     public void apply(long index, long term, byte[] entry) throws IOException {
         for (Proposal proposal : CommandCodec.decode(entry)) {
             SqlEntry group = SqlEntry.in(proposal.command(), term);
@@ -65,8 +65,8 @@ public final class OfflineApplier implements AutoCloseable {
     }
 
     /**
-     * Returns the databases whose number of applied commit groups (batches of SQL transactions) differs from the count
-     * expected in the constructor, as a map from database id to actual count. Omits databases that have applied none.
+     * Returns the databases whose number of applied commit groups differs from the count expected in the constructor,
+     * as a map from database id to actual count. Omits databases that have applied none.
      */
     public SortedMap<Long, Long> mismatchedCounts() {
         SortedMap<Long, Long> miscounted = new TreeMap<>();

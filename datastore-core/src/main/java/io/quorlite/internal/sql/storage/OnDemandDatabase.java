@@ -94,8 +94,8 @@ final class OnDemandDatabase {
     }
 
     /**
-     * Returns the last commit group (a batch of SQL transactions) and log entry that the file has applied. Exact
-     * while the file is open and after {@link #loadPosition}; otherwise the database may have applied more.
+     * Returns the last commit group and log entry that the file has applied. Exact while the file is open and after
+     * {@link #loadPosition}; otherwise the database may have applied more.
      */
     synchronized CommitGroupPosition position() {
         return open == null ? position : open.position();

@@ -49,7 +49,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     /**
      * The services and settings that a database needs from the enclosing datastore.
      *
-     * @param log proposes commit groups (batches of SQL transactions) to the Raft log
+     * @param log proposes commit groups to the Raft log
      * @param outcomeNanosMax how long a client waits for replication before the outcome is reported as unknown
      * @param statementNanosMax the timeout of a client's statement in a write transaction
      * @param millis the wall clock
@@ -269,9 +269,9 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Queues a check that this database has applied at least {@code groupCount} commit groups (batches of SQL
-     * transactions) by the time it reaches log index {@code index}. If not, the missing ones are no longer in the log,
-     * and the database is marked as needing a snapshot.
+     * Queues a check that this database has applied at least {@code groupCount} commit groups by the time it reaches
+     * log index {@code index}. If not, the missing ones are no longer in the log, and the database is marked as needing
+     * a snapshot.
      */
     void requireCommitGroupCount(long groupCount, long index) {
         queue.add(index, 0, () -> {
@@ -320,9 +320,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Returns the buffer of commit groups (batches of SQL transactions) that this database has received from the log
-     * but not applied. After a repair or pause, they are handed to the new {@code SqlDatabase} instance for the same
-     * file.
+     * Returns the buffer of commit groups that this database has received from the log but not applied. After a repair
+     * or pause, they are handed to the new {@code SqlDatabase} instance for the same file.
      */
     UnappliedCommitGroups unapplied() {
         return applier.unapplied();
@@ -347,8 +346,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Returns whether every commit group (a batch of SQL transactions) that arrived while this database was out of
-     * service is still buffered. If some were discarded, recovery needs a snapshot or a replay of the log.
+     * Returns whether every commit group that arrived while this database was out of service is still buffered. If some
+     * were discarded, recovery needs a snapshot or a replay of the log.
      */
     public boolean hasAllUnapplied() {
         return unapplied().discardedIndex() == 0;
@@ -359,7 +358,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return OpenDatabase.quarantinePath(file.path());
     }
 
-    /** Returns a lower bound of the number of applied commit groups (batches of SQL transactions). */
+    /** Returns a lower bound of the number of applied commit groups. */
     public long commitGroupCount() {
         return position().sequence();
     }
@@ -491,7 +490,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
 
     /**
      * Closes the database so that it can be repaired or reopened as a new {@code SqlDatabase} instance. Unapplied and
-     * newly arriving commit groups (batches of SQL transactions) are still buffered, for that new instance.
+     * newly arriving commit groups are still buffered, for that new instance.
      */
     void closeForReplacement() {
         OpenDatabase ended = end();

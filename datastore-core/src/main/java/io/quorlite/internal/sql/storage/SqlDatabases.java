@@ -45,16 +45,16 @@ public final class SqlDatabases implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /**
-     * When a repaired or paused database is reopened, the commit groups (batches of SQL transactions) that arrived
-     * meanwhile are handed to its new instance. At most about this many bytes of them are left for the final handover,
-     * which blocks the Raft apply thread.
+     * When a repaired or paused database is reopened, the commit groups that arrived meanwhile are handed to its new
+     * instance. At most about this many bytes of them are left for the final handover, which blocks the Raft apply
+     * thread.
      */
     private static final long FINAL_HANDOVER_BYTES = 4 << 20;
 
     /**
-     * Limits how long a reopened database may catch up on buffered commit groups (batches of SQL transactions) in the
-     * background: until it has received this multiple of the initially buffered bytes. The remainder is then handed
-     * over while the Raft apply thread is blocked.
+     * Limits how long a reopened database may catch up on buffered commit groups in the background: until it has
+     * received this multiple of the initially buffered bytes. The remainder is then handed over while the Raft apply
+     * thread is blocked.
      */
     private static final long CATCH_UP_FACTOR_MAX = 4;
 
@@ -106,8 +106,8 @@ public final class SqlDatabases implements AutoCloseable {
      * serves no client until it has applied the log up to {@code index}; see also {@link #requireCommitGroupCounts}.
      * Files of dropped databases are not deleted until {@link #deleteDroppedFiles}.
      *
-     * @param groupCounts the number of commit groups (batches of SQL transactions) that each database should have
-     *     applied at {@code index}, by database id
+     * @param groupCounts the number of commit groups that each database should have applied at {@code index}, by
+     *     database id
      * @param incomplete the ids of the databases whose next commit group has only some of its entries at or below {@code index}
      * @param index the applied index of the key-value store
      * @return the index after which the log must be replayed for lagging databases; {@code index} if none is lagging
@@ -131,8 +131,8 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Checks that each database has applied all its commit groups (batches of SQL transactions), after the log has been
-     * replayed up to {@code index}. A database that lacks some is marked as needing a snapshot.
+     * Checks that each database has applied all its commit groups, after the log has been replayed up to {@code index}.
+     * A database that lacks some is marked as needing a snapshot.
      *
      * @param groupCounts the expected number of commit groups, by database id
      */
@@ -255,8 +255,7 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Reopens a paused database and applies its buffered commit groups (batches of SQL transactions). Must not be
-     * called on the Raft apply thread.
+     * Reopens a paused database and applies its buffered commit groups. Must not be called on the Raft apply thread.
      */
     public void resume(long id) throws IOException {
         renewFrom(id, null, 0);
@@ -312,9 +311,9 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Moves most of the commit groups (batches of SQL transactions) that {@code old} buffered while out of service to
-     * the reopened instance {@code renewed}. Runs without this object's lock, because it may take long and must not
-     * block the Raft apply thread.
+     * Moves most of the commit groups that {@code old} buffered while out of service to the reopened instance
+     * {@code renewed}. Runs without this object's lock, because it may take long and must not block the Raft apply
+     * thread.
      */
     private void transferMostBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
         long bytesMax = CATCH_UP_FACTOR_MAX * old.unapplied().bytes();
@@ -325,8 +324,8 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Moves some of the commit groups (batches of SQL transactions) that {@code old} has buffered to the reopened
-     * instance {@code renewed}. Returns their size in bytes, or 0 if nothing is left.
+     * Moves some of the commit groups that {@code old} has buffered to the reopened instance {@code renewed}. Returns
+     * their size in bytes, or 0 if nothing is left.
      */
     private long transferBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
         if (closing) {
@@ -348,9 +347,9 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Moves the last commit groups (batches of SQL transactions) that {@code old} has buffered to the reopened instance
-     * {@code renewed}, and registers {@code renewed} in its place. Holds the lock so that no newly arriving commit
-     * group is missed. Returns false if {@code old} is no longer registered.
+     * Moves the last commit groups that {@code old} has buffered to the reopened instance {@code renewed}, and
+     * registers {@code renewed} in its place. Holds the lock so that no newly arriving commit group is missed. Returns
+     * false if {@code old} is no longer registered.
      */
     private synchronized boolean switchTo(long id, SqlDatabase old, long copyIndex, SqlDatabase renewed)
             throws IOException {
@@ -371,8 +370,7 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Queues a committed commit group (a batch of SQL transactions) for its database. Ignores it if the database was
-     * dropped.
+     * Queues a committed commit group for its database. Ignores it if the database was dropped.
      *
      * @param bytes the approximate heap size of the group while it is queued
      */
@@ -383,10 +381,7 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /**
-     * Records that all commit groups (batches of SQL transactions) up to log index {@code index} have been passed to
-     * {@link #apply}.
-     */
+    /** Records that all commit groups up to log index {@code index} have been passed to {@link #apply}. */
     public void dispatched(long index) {
         dispatched.set(index);
     }

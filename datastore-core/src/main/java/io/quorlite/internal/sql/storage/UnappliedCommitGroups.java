@@ -12,33 +12,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A buffer of the commit groups (batches of SQL transactions) that an SQL database has received from the log but not
- * yet applied. It spills to disk, so that a busy database never blocks the Raft apply thread. It also collects the groups that are committed while the database waits for a snapshot. Thread-safe.
+ * A buffer of the commit groups that an SQL database has received from the log but not yet applied. It spills to disk,
+ * so that a busy database never blocks the Raft apply thread. It also collects the groups that are committed while the
+ * database waits for a snapshot. Thread-safe.
  */
 final class UnappliedCommitGroups implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(UnappliedCommitGroups.class);
 
-    /**
-     * The maximum bytes of unapplied commit groups (batches of SQL transactions) to keep in memory; further ones spill
-     * to disk.
-     */
+    /** The maximum bytes of unapplied commit groups to keep in memory; further ones spill to disk. */
     static final long MEMORY_BYTES_MAX =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /**
-     * The maximum size of the file to which unapplied commit groups (batches of SQL transactions) spill. If it is
-     * exceeded, all buffered groups are discarded, and the database needs a snapshot that is recent enough to include
-     * them.
+     * The maximum size of the file to which unapplied commit groups spill. If it is exceeded, all buffered groups are
+     * discarded, and the database needs a snapshot that is recent enough to include them.
      */
     private static final long FILE_BYTES_MAX = 16L << 30;
 
-    /**
-     * The bytes of commit groups (batches of SQL transactions) that {@link #take} reads from the spill file at a time.
-     */
+    /** The bytes of commit groups that {@link #take} reads from the spill file at a time. */
     private static final long READ_BYTES = 2L << 20;
 
     /**
-     * A commit group (a batch of SQL transactions) with its log index and term.
+     * A commit group with its log index and term.
      *
      * @param bytes its approximate heap size
      */
@@ -117,7 +112,7 @@ final class UnappliedCommitGroups implements AutoCloseable {
         }
     }
 
-    /** Removes the oldest commit group (a batch of SQL transactions) after it has been applied. */
+    /** Removes the oldest commit group after it has been applied. */
     synchronized void removeApplied() {
         if (discardedIndex != 0) {
             return; // that group was discarded while it was being applied, so the oldest one is a later group
@@ -127,8 +122,8 @@ final class UnappliedCommitGroups implements AutoCloseable {
     }
 
     /**
-     * Removes and returns some of the oldest commit groups (batches of SQL transactions), so that the repaired or
-     * reopened database can apply them. Returns an empty list if none is left.
+     * Removes and returns some of the oldest commit groups, so that the repaired or reopened database can apply them.
+     * Returns an empty list if none is left.
      */
     synchronized List<Entry> take() throws IOException {
         load();
@@ -139,9 +134,8 @@ final class UnappliedCommitGroups implements AutoCloseable {
     }
 
     /**
-     * Discards all buffered commit groups (batches of SQL transactions), and advances {@link #discardedIndex} past
-     * them. Called if reopening the database failed after some groups were taken; the next snapshot must then include
-     * all groups received so far.
+     * Discards all buffered commit groups, and advances {@link #discardedIndex} past them. Called if reopening the
+     * database failed after some groups were taken; the next snapshot must then include all groups received so far.
      */
     synchronized void discard() {
         discardedIndex = lastIndex;
@@ -149,22 +143,19 @@ final class UnappliedCommitGroups implements AutoCloseable {
     }
 
     /**
-     * Returns the approximate heap size of all buffered commit groups (batches of SQL transactions), counting those on
-     * disk as if they were in memory.
+     * Returns the approximate heap size of all buffered commit groups, counting those on disk as if they were in
+     * memory.
      */
     synchronized long bytes() {
         return bytes + fileBytes;
     }
 
-    /**
-     * Returns the log index up to which unapplied commit groups (batches of SQL transactions) were discarded, or 0 if
-     * none was.
-     */
+    /** Returns the log index up to which unapplied commit groups were discarded, or 0 if none was. */
     synchronized long discardedIndex() {
         return discardedIndex;
     }
 
-    /** Discards all buffered commit groups (batches of SQL transactions) and closes the file to which they spill. */
+    /** Discards all buffered commit groups and closes the file to which they spill. */
     @Override
     public synchronized void close() {
         closed = true;

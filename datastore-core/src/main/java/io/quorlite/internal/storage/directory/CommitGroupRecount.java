@@ -10,9 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Corrects the stored number of commit groups (SQL transactions that share one log entry) of each SQL database, when a
- * member is converted to a single-node cluster. The key-value store holds these counts, which can be wrong in either
- * direction:
+ * Corrects the stored number of commit groups of each SQL database, when a member is converted to a single-node
+ * cluster. The key-value store holds these counts, which can be wrong in either direction:
  *
  * <ul>
  *   <li>Too low: a killed leader committed groups that its followers had stored, but that had not reached its own log

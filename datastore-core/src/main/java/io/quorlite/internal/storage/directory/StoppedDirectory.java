@@ -124,9 +124,7 @@ public final class StoppedDirectory implements AutoCloseable {
         return applied == null ? 0 : applied.revision();
     }
 
-    /**
-     * Returns the system records (cluster metadata) in the stopped member's database, or null if they cannot be read.
-     */
+    /** Returns the system records in the stopped member's database, or null if they cannot be read. */
     public @Nullable List<SystemRecord> records() throws IOException {
         return StoreFile.recordsOfStopped(data.database());
     }

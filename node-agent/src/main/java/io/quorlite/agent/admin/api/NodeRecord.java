@@ -8,7 +8,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system record (replicated cluster metadata) in which a member publishes its name, admin API address and version.
+ * The system record in which a member publishes its name, admin API address and version.
  *
  * @param admin the host and port of its admin API, or null if the API has no TCP port
  * @param version the version of its binary

@@ -348,7 +348,7 @@ public final class CertificateOperations {
     }
 
     /**
-     * Commits changes to the system records (cluster metadata), in as many transactions as their number requires.
+     * Commits changes to the system records, in as many transactions as their number requires.
      *
      * @param pendingChanges returns the changes that have not been committed yet
      */

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Cleans up the system records (cluster metadata) of a removed node. Revokes its node certificates and the client and
- * admin certificates stored in its data directory, and deletes its {@link NodeRecord}. Join tokens that the node issued
- * become invalid too, because a token is valid only while its issuer is trusted. Thread-safe.
+ * Cleans up the system records of a removed node. Revokes its node certificates and the client and admin certificates
+ * stored in its data directory, and deletes its {@link NodeRecord}. Join tokens that the node issued become invalid
+ * too, because a token is valid only while its issuer is trusted. Thread-safe.
  */
 public final class NodeCleanup implements MemberBelongings {
     private static final String REASON = "it was removed";

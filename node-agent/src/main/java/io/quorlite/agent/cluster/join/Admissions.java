@@ -55,9 +55,9 @@ public final class Admissions {
     static final Duration RETRY_WINDOW = Duration.ofMinutes(10);
 
     /**
-     * The name of an entry in the replicated cluster metadata that serializes joins. Every accepted join request
-     * updates the entry with compare-and-set. If two nodes join concurrently, one update therefore conflicts; that
-     * request is checked again, and then sees the other node's name and address.
+     * The name of an entry in the cluster metadata that serializes joins. Every accepted join request updates the entry
+     * with compare-and-set. If two nodes join concurrently, one update therefore conflicts; that request is checked
+     * again, and then sees the other node's name and address.
      */
     private static final String CONFLICT_RECORD = "joining-turn";
 

@@ -32,9 +32,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, verifies and revokes the cluster's join tokens. They are stored in the replicated cluster metadata, so any
- * member can create and verify them. Only a hash of each secret is stored. Methods that write block until the commit
- * completes. Thread-safe.
+ * Creates, verifies and revokes the cluster's join tokens. They are stored in the cluster metadata, so any member can
+ * create and verify them. Only a hash of each secret is stored. Methods that write block until the commit completes.
+ * Thread-safe.
  */
 public final class JoinTokens {
     public static final Duration TTL = Duration.ofHours(1);

@@ -4,8 +4,8 @@ import io.quorlite.agent.cluster.pki.LeafIdentity;
 
 /**
  * A join in progress: the cluster has accepted the node's join request, but has not yet assigned the node its role as a
- * voter or a permanent learner. It is stored in the replicated cluster metadata as {@code joining/<member id>}, and
- * deleted when the join completes or is rolled back.
+ * voter or a permanent learner. It is stored in the cluster metadata as {@code joining/<member id>}, and deleted when
+ * the join completes or is rolled back.
  *
  * @param deadline the wall clock time at which the join is rolled back, in milliseconds since the epoch
  */

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A join token as stored in the replicated cluster metadata under {@code token/<id>}. The secret itself is not stored.
+ * A join token as stored in the cluster metadata under {@code token/<id>}. The secret itself is not stored.
  *
  * @param secretHash the SHA-256 hash of the secret, in hexadecimal
  * @param role the role for nodes that join with the token; null to let the cluster choose

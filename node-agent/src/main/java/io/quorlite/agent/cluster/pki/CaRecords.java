@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the cluster's CAs, with their encrypted private keys, and the list of issued certificates from the system
- * records (replicated cluster metadata), and issues certificates. Reads are local to this member and may be stale.
- * Thread-safe.
+ * records, and issues certificates. Reads are local to this member and may be stale. Thread-safe.
  */
 public final class CaRecords {
     static final String CA_RECORDS = "pki/ca/";
@@ -44,8 +43,8 @@ public final class CaRecords {
     }
 
     /**
-     * A CA as stored in the replicated cluster metadata under {@code pki/ca/<pin>}, where the pin is the hash of the
-     * CA's public key.
+     * A CA as stored in the cluster metadata under {@code pki/ca/<pin>}, where the pin is the hash of the CA's public
+     * key.
      *
      * @param certificate the CA's certificate, in PEM
      * @param sealedKey the CA's private key, encrypted with a key-encryption key (see {@link EncryptedKey}), in Base64

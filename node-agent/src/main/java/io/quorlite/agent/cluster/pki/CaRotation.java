@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * Rotates the cluster's CA so that members trust each other throughout. The phases are:
  *
  * <ol>
- *   <li>{@code BELIEVE}: The new CA is stored in the replicated cluster metadata, and each member trusts both CAs. Once
- *       all members have confirmed that, a grace period starts, in which the new CA issues client and admin
- *       certificates and operators distribute them.
+ *   <li>{@code BELIEVE}: The new CA is stored in the cluster metadata, and each member trusts both CAs. Once all
+ *       members have confirmed that, a grace period starts, in which the new CA issues client and admin certificates
+ *       and operators distribute them.
  *   <li>{@code REISSUE}: The new CA issues node certificates too. Once every member has one, the old CA is deleted.
  * </ol>
  *

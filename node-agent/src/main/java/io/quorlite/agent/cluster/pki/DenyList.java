@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 
 /**
  * The revocation list: certificates and members that are no longer trusted even though their certificates have not
- * expired. It is empty until {@link #follow} is called, and then mirrors the revocations in the replicated cluster
- * metadata. Thread-safe; lookups take no lock.
+ * expired. It is empty until {@link #follow} is called, and then mirrors the revocations in the cluster metadata.
+ * Thread-safe; lookups take no lock.
  */
 public final class DenyList {
     /**
-     * The name prefix under which the replicated cluster metadata stores revocations. The prefix is followed by a
-     * certificate's hexadecimal serial number, or by {@link #MEMBER} and a member ID.
+     * The name prefix under which the cluster metadata stores revocations. The prefix is followed by a certificate's
+     * hexadecimal serial number, or by {@link #MEMBER} and a member ID.
      */
     static final String RECORDS = "pki/revoked/";
 
@@ -22,10 +22,7 @@ public final class DenyList {
 
     private volatile Set<String> denied = Set.of();
 
-    /**
-     * Loads the revocation list from the system records (replicated cluster metadata), and reloads it whenever they
-     * change.
-     */
+    /** Loads the revocation list from the system records, and reloads it whenever they change. */
     public void follow(SystemRecords records) {
         records.listen(() -> read(records));
         read(records);

@@ -7,8 +7,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of an issued certificate. It is stored in the replicated cluster metadata as
- * {@code pki/cert/<serial>}, so that the certificate can be listed and revoked.
+ * The description of an issued certificate. It is stored in the cluster metadata as {@code pki/cert/<serial>}, so that
+ * the certificate can be listed and revoked.
  *
  * @param serial the serial number, in hexadecimal
  * @param role {@code node}, {@code client}, {@code admin} or {@code metrics}

@@ -7,14 +7,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A cache of the description of each member's current certificate, which the members publish in the replicated cluster
- * metadata. It is empty until {@link #follow} is called, and then mirrors that metadata. Thread-safe; lookups take no
- * lock.
+ * A cache of the description of each member's current certificate, which the members publish in the cluster metadata.
+ * It is empty until {@link #follow} is called, and then mirrors that metadata. Thread-safe; lookups take no lock.
  */
 final class MemberCertificates {
     private volatile Map<String, NodeCertificate> published = Map.of();
 
-    /** Loads the cache from the system records (replicated cluster metadata), and reloads it whenever they change. */
+    /** Loads the cache from the system records, and reloads it whenever they change. */
     void follow(SystemRecords records) {
         records.listen(() -> read(records));
         read(records);

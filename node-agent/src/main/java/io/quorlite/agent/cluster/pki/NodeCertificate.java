@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A description of a member's current certificate and trusted CAs. The member publishes it in the replicated cluster
- * metadata as {@code pki/node/<member id>}, and updates it whenever the certificate or the CAs change.
+ * A description of a member's current certificate and trusted CAs. The member publishes it in the cluster metadata as
+ * {@code pki/node/<member id>}, and updates it whenever the certificate or the CAs change.
  *
  * @param issuer the public key hash of the CA that signed the member's certificate
  * @param believed the public key hashes of the CAs that the member trusts

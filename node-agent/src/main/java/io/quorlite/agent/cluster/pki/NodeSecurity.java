@@ -242,8 +242,7 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     /**
-     * Starts tracking the revocations and trusted CAs in the system records (replicated cluster metadata), and starts
-     * automatic certificate renewal.
+     * Starts tracking the revocations and trusted CAs in the system records, and starts automatic certificate renewal.
      */
     public void attach(SystemRecords records, RenewalSettings settings) {
         denyList.follow(records);

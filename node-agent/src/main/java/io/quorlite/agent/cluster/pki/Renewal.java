@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Renews a node's certificates on a background thread, which checks them at startup and periodically. A certificate is
  * replaced late in its lifetime or after the signing CA has changed. The thread also updates the node's trusted CAs
- * from the replicated cluster metadata. A node signs its own certificates, since it can decrypt the CA's key, and uses
- * a new certificate only after it has been recorded in the cluster metadata.
+ * from the cluster metadata. A node signs its own certificates, since it can decrypt the CA's key, and uses a new
+ * certificate only after it has been recorded in the cluster metadata.
  */
 final class Renewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);

@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Revokes certificates by adding them to the revocation list in the replicated cluster metadata. Every member then
- * closes the holders' connections within seconds. Revoking a member also revokes its member ID, and so any certificate
- * with that ID. Revocation is not enough for a compromised member, because it could decrypt the CA's private key: only
- * a CA rotation locks it out permanently.
+ * Revokes certificates by adding them to the revocation list in the cluster metadata. Every member then closes the
+ * holders' connections within seconds. Revoking a member also revokes its member ID, and so any certificate with that
+ * ID. Revocation is not enough for a compromised member, because it could decrypt the CA's private key: only a CA
+ * rotation locks it out permanently.
  */
 public final class Revocations {
     private final SystemRecords records;

@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the cluster's scheduled backups. It is a system record (replicated cluster metadata), so that any member
- * can report it and no two members start the same backup.
+ * The state of the cluster's scheduled backups. It is a system record, so that any member can report it and no two
+ * members start the same backup.
  *
  * @param last the latest successful backup; null if there is none
  * @param failure the failure of the latest attempt; null if it succeeded or there was no attempt

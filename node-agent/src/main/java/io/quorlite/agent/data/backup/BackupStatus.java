@@ -30,7 +30,7 @@ public record BackupStatus(
     /** The status of a cluster that has taken no backups. */
     public static final BackupStatus NONE = of(BackupState.NONE, null, Instant.EPOCH);
 
-    /** Returns the status of the scheduled backups, read from the replicated cluster metadata. Works on any member. */
+    /** Returns the status of the scheduled backups, read from the cluster metadata. Works on any member. */
     public static BackupStatus of(SystemRecords records, Instant now) {
         return of(
                 BackupState.of(records.get(BackupState.RECORD)),

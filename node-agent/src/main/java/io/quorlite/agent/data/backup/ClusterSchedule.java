@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The cluster-wide backup interval and retention count, which an operator sets with a command. It is stored as a system
- * record (replicated cluster metadata). Without this record, each node uses its own configuration.
+ * record. Without this record, each node uses its own configuration.
  */
 public record ClusterSchedule(boolean on, long everyMillis, int keep) {
     public static final String RECORD = "backup/schedule";

@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the agent's system records (replicated cluster metadata) as JSON. Unknown fields are ignored;
- * missing fields become null, 0 or false. Every release accepts a 64-bit integer as either a JSON number or a string;
- * release 0.2 wrote such integers as strings in the records about backups. Thread-safe.
+ * Encodes and decodes the agent's system records as JSON. Unknown fields are ignored; missing fields become null, 0 or
+ * false. Every release accepts a 64-bit integer as either a JSON number or a string; release 0.2 wrote such integers as
+ * strings in the records about backups. Thread-safe.
  */
 public final class RecordJson {
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();

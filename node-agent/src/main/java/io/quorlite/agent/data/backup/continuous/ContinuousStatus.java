@@ -62,7 +62,7 @@ public record ContinuousStatus(
             String node,
             @Nullable String failure) {}
 
-    /** Reads the status from the replicated cluster metadata, on any member. Returns null if the continuous backup is off. */
+    /** Reads the status from the cluster metadata, on any member. Returns null if the continuous backup is off. */
     public static @Nullable ContinuousStatus of(SystemRecords records, Instant now) {
         UploadState state = UploadState.of(records.get(UploadState.RECORD));
         Holder holder = state == null ? null : state.uploader();

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the continuous backup. The uploader publishes it as a system record (replicated cluster metadata), so that every member can
- * report it, retains the log that is not yet uploaded, and can take over.
+ * The state of the continuous backup. The uploader publishes it as a system record, so that every member can report it,
+ * retains the log that is not yet uploaded, and can take over.
  *
  * @param history a random ID of this cluster's Raft log. A cluster ID alone does not suffice, because the etcd command derives it from its flags
  * @param parent the history ID that this history has forked from, which entitles it to a new timeline in that history's target; null if none
