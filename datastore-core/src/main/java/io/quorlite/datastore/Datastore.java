@@ -187,7 +187,8 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Opens the feed of changes with a steady clock, which cannot be set. This method is not API either.
+     * Opens the feed of changes for a continuous backup, with {@code steadyMillis} as the clock that is unaffected by
+     * changes of the wall clock. This method is not API, because it returns an internal type.
      *
      * @hidden
      */
@@ -385,7 +386,8 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Returns the space of the largest groups of keys, which can take seconds. This method is not API either.
+     * Returns the storage space that the largest groups of keys in {@code range} take. Can take seconds. This method is
+     * not API, because it returns an internal type.
      *
      * @hidden
      */
@@ -598,8 +600,8 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership to {@code memberId} or, if it is 0, to the most up-to-date reachable voter. Fails if this
-     * member is not the leader or the target is unreachable.
+     * Transfers leadership to {@code memberId} or, if it is 0, to the best voter by the leader preference, or else to
+     * the most up-to-date reachable voter. Fails if this member is not the leader or the target is unreachable.
      */
     public CompletableFuture<Void> transferLeadership(long memberId) {
         return ExceptionMapper.translated(node.replication().transferLeadership(memberId));

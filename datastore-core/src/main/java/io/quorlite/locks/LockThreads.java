@@ -23,7 +23,7 @@ final class LockThreads {
 
     private static ScheduledExecutorService serial(String name) {
         ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.named(name));
-        executor.setMaximumPoolSize(1); // also while an idle thread exits
+        executor.setMaximumPoolSize(1); // never two threads, not even while an idle thread is exiting
         executor.setKeepAliveTime(IDLE_SECONDS_MAX, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setRemoveOnCancelPolicy(true);

@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class RenewingLease implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RenewingLease.class);
 
-    /** Leaves time for four renewals before the local deadline. */
+    /**
+     * The number of renewals sent per TTL. Four of them fall before the local deadline, at which this process gives the
+     * lease up.
+     */
     private static final int RENEWALS_PER_TTL = 5;
 
     private record End(DatastoreException reason, boolean lost) {}

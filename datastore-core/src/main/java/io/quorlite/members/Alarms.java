@@ -167,8 +167,8 @@ public final class Alarms implements MemberBelongings {
 
     /**
      * Clears (disarms) an explicitly raised alarm, and completes with whether the alarm existed. An alarm that a member
-     * detects about itself, such as a full disk, stays until its cause is gone; only this member's quota alarm ends,
-     * until the next rejected write.
+     * detects about itself, such as a full disk, stays until its cause is gone. The exception is this member's quota
+     * alarm, which is cleared but returns with the next rejected write.
      */
     public CompletableFuture<Boolean> clear(Alarm alarm) {
         boolean known = all().contains(alarm);

@@ -17,13 +17,19 @@ public record Impairment(Kind kind, long peerId, Duration age, String descriptio
         DISK_STALLED,
         /** Applying a batch of committed entries has not finished. */
         APPLY_STALLED,
-        /** A leader is known, but the entries in this member's log are not committed, or this member does not learn it. */
+        /**
+         * A leader is known, but the entries in this member's log are not committed, or this member does not learn that
+         * they are.
+         */
         COMMIT_STALLED,
         /** This member cannot connect to the peer's port, and uses the connection that the peer has opened. */
         PORT_BLOCKED,
         /** This member has no connection with the peer in either direction. The peer may be down. */
         PEER_UNREACHABLE,
-        /** This member rejects the peer, because they know different data directories of one member. */
+        /**
+         * This member rejects the peer, because the two have recorded different IDs for some member's Raft directory,
+         * for example after that member lost its volume.
+         */
         HISTORY_CONFLICT;
 
         /** Returns whether an impairment of this kind keeps the member from completing writes. */

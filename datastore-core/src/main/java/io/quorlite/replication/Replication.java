@@ -115,7 +115,8 @@ public interface Replication extends AutoCloseable {
     }
 
     /**
-     * Sets the source of this member's candidacy, by which leaders choose their successors.
+     * Sets the source of this member's candidacy: its own view of how suitable it is as the leader. A leader uses the
+     * candidacies to choose the target of a leadership transfer.
      *
      * @param candidacy called on a network thread, so it must not block
      */

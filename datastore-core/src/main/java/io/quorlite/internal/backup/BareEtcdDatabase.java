@@ -21,7 +21,10 @@ import java.util.Objects;
  * SHA-256. The bare file has no checksum, so the conversion checks its whole structure instead. Stateless.
  */
 public final class BareEtcdDatabase {
-    /** Covers both of bbolt's meta pages at any usual page size. Every commit rewrites one of them. */
+    /**
+     * The number of leading bytes that contain both of bbolt's meta pages at any usual page size. Every commit rewrites
+     * one of them.
+     */
     private static final int META_BYTES = 2 << 16;
 
     private BareEtcdDatabase() {}

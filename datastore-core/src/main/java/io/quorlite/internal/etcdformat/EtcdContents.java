@@ -64,7 +64,8 @@ public record EtcdContents(
                 if (at.main() > data.compactRevision()) {
                     add(recent, EtcdRecords.revision(at, kv.isTombstone()));
                     add(recent, EtcdRecords.keyValue(kv));
-                } else if (!kv.isTombstone()) { // whether a compaction keeps a tombstone depends on etcd's version
+                } else if (!kv
+                        .isTombstone()) { // skip tombstones: whether a compaction keeps one depends on etcd's version
                     add(compacted, EtcdRecords.keyValue(kv));
                 }
             });

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 public final class EtcdWal {
     private static final Pattern FILE = Pattern.compile("[0-7][0-9a-f]{15}-[0-7][0-9a-f]{15}\\.wal");
 
-    /** Above this number of runs, the harmless entries between two changes of one term count as changes too. */
+    /**
+     * The number of separate ranges of state-changing entries from which further ranges of one term are merged. The
+     * harmless entries between them then count as changes too.
+     */
     private static final int RUNS_MAX = 1_000;
 
     /** No cluster reaches this term. A higher number is a member ID in a record of another type. */

@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enforces the {@link PrefixQuota}s on the member that receives a write, before the write is proposed. A write first
- * waits for the write rate, and is then checked against the space in the key index plus this member's writes in flight.
- * Frequent errors are delayed, because kube-apiserver's clients do not back off. Thread-safe; does not block.
+ * waits until the limit on writes per second admits it. It is then checked against the prefix's used space, which is
+ * taken from the key index plus this member's writes in flight. Frequent errors are delayed, because kube-apiserver's
+ * clients do not back off. Thread-safe; does not block.
  */
 public final class PrefixQuotas {
     /** A caller with all permissions whose writes no prefix quota limits. It is recognized by identity. */
@@ -51,7 +52,10 @@ public final class PrefixQuotas {
     /** The heap bytes of a waiting write in addition to its keys and values, mainly for its call. */
     private static final int WAITING_OVERHEAD_BYTES = 2_048;
 
-    /** Waiting writes may take 1/16 of the heap, and further writes of one quota wait only up to a quarter of that. */
+    /**
+     * Limits all writes that are waiting for a quota to 1/16 of the usable heap. A further write may wait only while
+     * its own quota's waiting writes take less than a quarter of that limit.
+     */
     private static final int WAITING_HEAP_DIVISOR = 16;
 
     private static final int WAITING_QUOTA_DIVISOR = 4;
@@ -124,7 +128,7 @@ public final class PrefixQuotas {
      *
      * @return the result of {@code proposal}, or a failure for which {@link DatastoreException#isPrefixQuota} is true
      */
-    @SuppressWarnings("ReferenceEquality") // EXEMPT equals Caller.HOST
+    @SuppressWarnings("ReferenceEquality") // equals() cannot distinguish EXEMPT from Caller.HOST
     public <T> CompletableFuture<T> admit(Txn txn, Caller caller, Supplier<CompletableFuture<T>> proposal) {
         PrefixTable<QuotaAccount> table = accounts;
         if (table == null || caller == EXEMPT) {
@@ -204,7 +208,7 @@ public final class PrefixQuotas {
         results.forEach(result -> result.completeExceptionally(reason));
     }
 
-    /** A write on its way through the quotas of its keys. */
+    /** A write that is being checked against the prefix quotas of its keys. */
     private final class LimitedWrite<T> {
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private final Map<QuotaAccount, Growth> demand;

@@ -54,7 +54,7 @@ final class QuotaAccount {
         quota = changed;
     }
 
-    /** Returns the rate of a class of writes, or null if the quota does not limit writes per second. */
+    /** Returns the rate limiter for a class of writes, or null if the quota does not limit writes per second. */
     @Nullable WriteRate rate(WriteClass writeClass, long nowNanos) {
         return quota.writesPerSecond() == 0
                 ? null

@@ -17,7 +17,10 @@ import java.util.Arrays;
  */
 enum WriteClass {
     ORDINARY(0),
-    /** An update of a Lease, or of an encrypted object, in which a deletion cannot be recognized. */
+    /**
+     * An update of a Kubernetes Lease object. Updates of encrypted objects also have this class, because their
+     * {@code deletionTimestamp} cannot be read.
+     */
     RENEWAL(10),
     /** An update of an object that has a {@code deletionTimestamp}. */
     DELETION(20);

@@ -18,8 +18,8 @@ final class WriteRate {
     private static final long DEBT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * The time after its own last write for which a member charges the other members' writes. A member that replays its
-     * log at startup therefore charges nothing.
+     * How long after its own last write a member keeps counting the other members' writes against the rate limit. A
+     * member that replays its log at startup therefore charges nothing.
      */
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(60);
 

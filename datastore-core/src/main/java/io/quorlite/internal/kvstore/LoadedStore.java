@@ -49,7 +49,10 @@ record LoadedStore(KeyIndex index, SortedMap<Bytes, Long> attachments, List<Leas
         return load(connection, meta, databaseBytes, saved, Long.MAX_VALUE);
     }
 
-    /** @param recordsMax stops the saved index of a larger database before it fills the heap */
+    /**
+     * @param recordsMax the number of rows above which loading fails, so that a saved index that belongs to a larger
+     *     database cannot fill the heap
+     */
     private static LoadedStore load(
             SQLiteConnection connection, PositionRow meta, long databaseBytes, SavedIndex saved, long recordsMax)
             throws SQLException {

@@ -14,9 +14,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * One pass of the scrub over the records that the database had when the pass began. It verifies each record's
- * checksum, and in the end the totals in the {@code meta} table, which reveal a missing row. The pass holds no
- * transaction between its slices; a row that a compaction deletes before the pass has read it is counted then.
+ * One pass of the background checksum scan (the scrub) over the records that the database had when the pass began. It
+ * verifies each record's checksum, and in the end the totals in the {@code meta} table, which reveal a missing row. The
+ * pass holds no transaction between its slices; if a compaction deletes a row before the pass has read it, that row is
+ * added to the totals at the time of deletion.
  *
  * <p>Not thread-safe. A slice must not run during a step of a compaction.
  */

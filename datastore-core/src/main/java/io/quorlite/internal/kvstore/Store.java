@@ -182,8 +182,9 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     }
 
     /**
-     * Returns whether the unsaved changes should not wait for more: they fill several pages, or include a system
-     * record, which commands read from the file of a stopped member. Any thread may call it.
+     * Returns whether the unsaved changes should be written to the file now, instead of waiting for more changes. That
+     * is the case if they fill several pages or include a system record, because CLI commands read system records from
+     * the file of a stopped member. Any thread may call it.
      */
     default boolean isSaveDue() {
         return false;

@@ -17,15 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets a new cluster's initial version: the oldest release that its running members report. A quorum of the founders is
- * enough. A founder that starts later with an older release stops, and says which release it needs. Runs on the leader,
- * and on a member that founded the cluster alone. Used by one thread.
+ * Sets a new cluster's initial version: the oldest release that its running members report. Reports from a quorum of
+ * the initial members are enough. An initial member that starts later with an older release stops, and says which
+ * release it needs. Runs on the leader, and on a member that founded the cluster alone. Used by one thread.
  */
 final class InitialVersion {
-    /** How long the leader waits for the reports of unreachable founders, which may be starting right now. */
+    /**
+     * How long the leader, after a quorum has reported, waits for unreachable initial members to report their releases.
+     * They may be starting right now.
+     */
     private static final long UNREACHABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long the leader waits for the report of a founder that responds to it. */
+    /**
+     * How long the leader, after a quorum has reported, waits for a reachable initial member to report its release.
+     */
     private static final long REACHABLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Logger log = LoggerFactory.getLogger(InitialVersion.class);
@@ -35,7 +40,8 @@ final class InitialVersion {
     private final StoredVersion version;
     private final LongSupplier nanoClock;
     private final AtomicBoolean busy = new AtomicBoolean();
-    private @Nullable Long quorumNanos; // when a quorum had reported
+    private @Nullable Long
+            quorumNanos; // when a quorum of the initial members had first reported their releases; null until then
 
     InitialVersion(Replication replication, ClusterRecords records, StoredVersion version, LongSupplier nanoClock) {
         this.replication = replication;

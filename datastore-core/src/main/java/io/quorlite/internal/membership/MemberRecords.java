@@ -46,7 +46,7 @@ public final class MemberRecords {
                 .orElse("");
     }
 
-    /** Returns a member's place in the leader preference. */
+    /** Returns a member's rank as a leader: members in the leader domain rank highest, and arbiters lowest. */
     public Rank rankOf(long memberId) {
         return Rank.of(of(memberId), leaderDomain());
     }

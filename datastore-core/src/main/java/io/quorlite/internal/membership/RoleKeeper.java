@@ -154,7 +154,7 @@ public final class RoleKeeper {
         CompletableFuture<?> change;
         try {
             change = next(targets.get());
-        } catch (RuntimeException e) { // no reason to stop serving
+        } catch (RuntimeException e) { // a failure to plan role changes must not stop the member
             log.error("{} could not plan role changes and retries in {} ms", name, backOff(PLANNER), e);
             change = null;
         }

@@ -28,7 +28,10 @@ public record HeapLimits(long heapBytes) {
     private static final int WARNING_INDEX_PERCENT = 32;
     private static final int RESULT_PERCENT = 25;
 
-    /** The heap that a request needs on its way into the log, as a multiple of its size, with a margin for others. */
+    /**
+     * The heap that a request needs on its way into the log, as a multiple of the request's size. Includes a margin for
+     * other requests.
+     */
     private static final int HEAP_PER_REQUEST_BYTE = 24;
 
     private static final long REQUEST_BYTES_MIN = 10L << 20;

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The files are replaced, and the SQL databases are reopened.
- *   <li>{@link #attach}: the state that is derived from the database follows it. No entry is applied meanwhile.
+ *   <li>{@link #attach}: the in-memory state (integrity checks, watches and leases) is reset to match the new database.
+ *       No entry is applied meanwhile.
  *   <li>The applied index advances, which releases the waiting reads.
  *   <li>{@link #announce}: listeners and background work are woken.
  * </ol>
@@ -81,7 +82,7 @@ record DatabaseReplacement(
         log.proposer().failSentAsUnknown();
         swap(files);
         StorePosition position = state.position();
-        if (repairing) { // the member also lags beyond the start of the leader's log; Rebuild takes the other steps
+        if (repairing) { // a member under repair also needed a snapshot to catch up; Rebuild runs the remaining steps
             log.applied().replaced(position.appliedIndex(), position.appliedTerm());
             return;
         }
@@ -149,6 +150,6 @@ record DatabaseReplacement(
     public void announce() {
         records.changed();
         sweep.wake();
-        preRestoreData.convertInBackground(); // a snapshot too may have completed an online restore
+        preRestoreData.convertInBackground(); // installing a snapshot can also complete an online restore
     }
 }

@@ -110,7 +110,10 @@ final class PeriodicMemberTasks {
         schedule.start(timer);
     }
 
-    /** Returns false if this member, as the leader, would serve late or would transfer leadership again. */
+    /**
+     * Returns whether this member is fit to receive leadership. It is not if it lags in applying entries, has a full
+     * disk, needs a repair or is being upgraded: it would then respond slowly, or transfer leadership again.
+     */
     private static boolean canLead(MemberNode node) {
         ReplicationStatus status = node.log().status();
         Lease upgrade = node.state().leases().find(UpgradeLease.ID);

@@ -40,7 +40,7 @@ public final class RaftLog {
     }
 
     /**
-     * Creates the replication of a member whose host may supply the peer port.
+     * Creates a member's Raft replication, optionally on a peer port that the node agent supplies.
      *
      * @param port see {@link HostSettings#peerPort}
      */
@@ -69,7 +69,8 @@ public final class RaftLog {
                         + Math.max(
                                 Proposer.ENTRY_BYTES_MAX + config.requestBytesMax(),
                                 SqlDatabases.COMMIT_GROUP_BYTES_MAX))
-                // Members with equal heaps can then replicate each other's entries, whatever request limits they have.
+                // Accept the largest entry that this heap supports. Members with equal heaps can then replicate each
+                // other's entries, whatever request limits they have.
                 .peerEntryBytesMax(ENTRY_OVERHEAD_BYTES
                         + Proposer.ENTRY_BYTES_MAX
                         + HeapLimits.ofThisProcess().requestBytes())

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@link StoreReplica} that sends and receives snapshots. Corruption in a snapshot that this member sends is
- * its own, and starts a repair. Corruption in a received snapshot causes a plain {@link IOException}, so that it is not
- * mistaken for this member's. Thread-safe.
+ * The part of {@link StoreReplica} that sends and receives snapshots. Corruption in a snapshot that this member sends
+ * means that its own database is corrupt, and starts a repair. Corruption in a received snapshot causes a plain
+ * {@link IOException}, so that it is not mistaken for this member's. Thread-safe.
  */
 final class ReplicaSnapshots implements LiveSnapshots {
     private final StoreState state;
@@ -50,7 +50,10 @@ final class ReplicaSnapshots implements LiveSnapshots {
         this.replacement = replacement;
     }
 
-    /** Writes a snapshot to {@code target} and verifies it, by which this member detects its own corruption. */
+    /**
+     * Writes a snapshot to {@code target} and verifies it. The verification also detects corruption in this member's
+     * own database.
+     */
     DatabaseCopy copyVerified(Path target) throws IOException {
         return copy(() -> {
             try {

@@ -249,7 +249,7 @@ public final class StoreReplica implements Replica, LiveSnapshots {
     @Override
     public void leadershipGained(long term) {
         log.info("{} became leader term={} appliedIndex={}", name, term, applied.get());
-        if (state.outOfService() == null) { // otherwise its state is stale, and it will transfer leadership
+        if (state.outOfService() == null) { // an out-of-service member has stale state, and will transfer leadership
             leases.promote(term);
             roles.promote();
             sql.leadershipGained(term);

@@ -53,7 +53,7 @@ final class ForwardedProposals {
         return forwarded;
     }
 
-    /** Ends the oldest proposal of the committed {@code entry}, if there is one. */
+    /** Stops tracking the oldest forwarded proposal whose bytes equal the committed {@code entry}, if there is one. */
     void committed(byte[] entry) {
         Forwarded match = null;
         synchronized (open) {

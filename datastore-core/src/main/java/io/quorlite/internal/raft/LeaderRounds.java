@@ -37,7 +37,10 @@ final class LeaderRounds {
     /** The time after which a follower's response is late, and the interval at which a round in flight is checked. */
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** One of this many rounds goes to all voters, so that the leader notices a follower that has become faster. */
+    /**
+     * One in this many ReadIndex rounds goes to all voters, so that the leader notices a follower that has become
+     * faster.
+     */
     private static final int ROUNDS_PER_COMPARISON = 32;
 
     private static final long NO_FOLLOWER = 0;

@@ -24,14 +24,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a working leader follow the leader preference. The leader queries the other voters, {@link HandoverPlanner} decides, and SOFAJRaft makes
- * an ordinary transfer. Elections are unrestricted, because an arbiter must win if only it has the newest entries. Thread-safe.
+ * Makes a healthy leader transfer leadership to a voter that ranks higher: voters in the leader domain rank highest,
+ * and arbiters lowest. The leader queries the other voters, {@link HandoverPlanner} decides, and SOFAJRaft makes an
+ * ordinary transfer. Elections are unrestricted, because an arbiter must win if only it has the newest entries.
+ * Thread-safe.
  */
 final class PreferenceHandover {
     private static final Logger LOG = LoggerFactory.getLogger(PreferenceHandover.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The query timeout of a leaving leader, which has a second for its whole transfer if it is closing. */
+    /**
+     * How long a leader that was asked to transfer leadership waits for the other voters' reports. It is short, because
+     * a closing member has only one second for the whole transfer.
+     */
     private static final Duration LEAVING_TIMEOUT = Duration.ofMillis(300);
 
     private final Supplier<Candidacy> candidacy;
@@ -127,7 +132,10 @@ final class PreferenceHandover {
                         thread);
     }
 
-    /** Describes this leader. Under load every follower lacks some entries, so a follower lags only if it lacks a committed one that is not recent. */
+    /**
+     * Returns this leader's state for the planner. Under load every follower lacks some entries, so a follower counts
+     * as lagging only if it lacks a committed entry that was already in the log two ticks ago.
+     */
     private Leader leader(Cause cause) {
         long goalIndex = Math.max(1, Math.min(recentLastIndex, engine.committedIndex()));
         return new Leader(

@@ -41,7 +41,10 @@ final class ReadBarriers {
     private final RequestCoalescer<Long> leaderRounds;
     private final RequestCoalescer<Long> followerRounds = new RequestCoalescer<>(this::followerRound);
 
-    /** The last term whose leader accepts a proof. A leader cannot change its binary within its term. */
+    /**
+     * The last term whose leader has signalled that it accepts a follower's durable term (a proof) in place of a
+     * heartbeat round. A leader cannot change its binary within its term.
+     */
     private volatile long termAcceptingProof;
 
     /**
@@ -126,7 +129,8 @@ final class ReadBarriers {
         if (termAcceptingProof != term) {
             return ByteBuffer.allocate(Long.BYTES).putLong(term).array();
         }
-        // The view's term is no proof: the apply thread updates the view, possibly long after this member has voted.
+        // Send the durable term as proof that this member has not voted in a later term. The term in Leadership.View
+        // proves nothing, because the apply thread may update it long after this member has voted.
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(term)
                 .putLong(durableTerm.getAsLong())

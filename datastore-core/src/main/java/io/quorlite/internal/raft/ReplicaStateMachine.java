@@ -261,7 +261,7 @@ final class ReplicaStateMachine implements StateMachine {
 
     @Override
     public void onConfigurationCommitted(
-            Configuration configuration) {} // omits learners and is called only for joint stages; see Membership
+            Configuration configuration) {} // unused: omits learners, and reports only joint consensus; see Membership
 
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {

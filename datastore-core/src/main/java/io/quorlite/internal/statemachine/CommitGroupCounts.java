@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * groups. Used only by the apply thread.
  */
 final class CommitGroupCounts {
-    /** The value of a count's record while the log has only some chunks of the next commit group. After a restart, the database needs those chunks again. */
+    /**
+     * The value of the system record that counts a database's commit groups, while the log has only some chunks of the
+     * next commit group. After a restart, the database needs those chunks again.
+     */
     private static final Bytes INCOMPLETE = Bytes.utf8("incomplete");
 
     private final SystemStore store;

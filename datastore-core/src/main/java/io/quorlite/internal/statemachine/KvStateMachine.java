@@ -268,7 +268,10 @@ public final class KvStateMachine {
         return new Outcome.LeasesCheckpointed(changed);
     }
 
-    /** Only a compacted history may have a gap, so the two steps belong together. */
+    /**
+     * Raises the store's revision to at least {@code revision}, and compacts the history up to the current revision.
+     * The two steps belong together, because only a compacted history may have a gap in its revisions.
+     */
     private Outcome raise(long revision) {
         if (revision > keys.currentRevision()) {
             keys.skipTo(revision);

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Selects and restores the system records that describes the SQL databases in a backup: each database's name, and its
+ * Selects and restores the system records that describe the SQL databases in a backup: each database's name, and its
  * number of commit groups. Stateless.
  */
 public final class DatabaseBackup {

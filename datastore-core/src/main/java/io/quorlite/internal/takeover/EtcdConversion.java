@@ -18,8 +18,8 @@ public final class EtcdConversion {
     private EtcdConversion() {}
 
     /**
-     * Creates and syncs {@code database}. Sets the cluster version to this release, because a learner that is not
-     * running would otherwise keep the cluster from setting it.
+     * Creates and syncs {@code database}. Sets the cluster version to this release, because the new cluster could not
+     * set that version itself while one of its learners is not running.
      *
      * @param source the file {@code member/snap/db} of a stopped etcd, or a copy; not modified
      */

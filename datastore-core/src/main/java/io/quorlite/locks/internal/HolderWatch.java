@@ -49,7 +49,10 @@ public final class HolderWatch {
         });
     }
 
-    /** Reads the queue after a compaction. A restore also compacts, and may remove the key or bring back an older key. */
+    /**
+     * Checks that the holder's key is still first in the wait queue, after a compaction has ended the watch. A restore
+     * also compacts, and may remove the holder's key or bring back an older key.
+     */
     private void checkQueue() {
         var unused = queue.readPredecessor(entry)
                 .whenCompleteAsync(

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class RowCursor {
     /**
      * The row limit of a page if the application has set no fetch size. A member ends a page at about 1 MiB and counts
-     * at least 32 bytes for a row, so the size in bytes ends a page no later than this limit does.
+     * at least 32 bytes for a row, so a page never reaches this row limit before it reaches the byte limit.
      */
     private static final int PAGE_ROWS_MAX = 32_768;
 

@@ -31,7 +31,10 @@ public final class TransactionState {
     /** Whether {@code PRAGMA query_only} is on. Kept apart from {@link #next}, so that the pragma cannot undo {@code setReadOnly(true)}. */
     private boolean queryOnly;
 
-    /** Whether an earlier part of the SQL string that is being executed around pragmas may have committed changes. */
+    /**
+     * Whether an earlier part of the current SQL string may have committed changes. The driver splits a string at the
+     * pragmas that it handles itself, and executes the parts separately.
+     */
     private boolean partlyCommitted;
 
     /** Whether foreign keys are turned on again when the open transaction ends. */
@@ -174,8 +177,9 @@ public final class TransactionState {
     }
 
     /**
-     * Applies {@code PRAGMA foreign_keys}. As in SQLite, the pragma cannot change an open transaction. With auto-commit off,
-     * the application does not see where a transaction begins, so an ignored ON must not leave an accepted OFF in force.
+     * Applies {@code PRAGMA foreign_keys}. As in SQLite, the pragma cannot change an open transaction. With auto-commit
+     * off, the application does not see where a transaction begins, so an ON inside a transaction takes effect when
+     * that transaction ends; otherwise an earlier OFF would stay in force unnoticed.
      */
     private void setForeignKeys(boolean on) {
         if (!session.inTransaction()) {

@@ -9,11 +9,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The settings of an etcd API server that only Quorlite's own node agent can make.
+ * The etcd API server settings that are available only to Quorlite's own node agent.
  *
  * @param listeners the addresses to serve besides those in the server's configuration
  * @param learnersMax the number of learners at which the membership API rejects another learner
- * @param hostMetrics supplies the metrics that listeners for probes alone serve after the server's own
+ * @param hostMetrics supplies extra text to append to {@code /metrics} on listeners that serve only health checks and
+ *     metrics
  * @param monitoringOnly whether a client certificate may read only health checks and metrics
  */
 public record ServerHostSettings(

@@ -51,8 +51,9 @@ final class TrainingRun {
     private static final long IDLE_MILLIS = 2_000;
 
     /**
-     * The standalone node gets this fraction of the cluster's rounds. That adds plaintext connections and a sole voter
-     * to the profiles, yet leaves most methods below C2's threshold until the cluster has run them too.
+     * The standalone node serves the cluster's number of workload rounds divided by this value. That is enough to add
+     * plaintext connections and a single-node cluster to the JIT's method profiles, yet leaves most methods below C2's
+     * compile threshold until the cluster has run them too.
      */
     private static final int STANDALONE_ROUNDS_DIVISOR = 20;
 

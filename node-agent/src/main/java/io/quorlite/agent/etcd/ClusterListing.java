@@ -58,7 +58,8 @@ record ClusterListing(long clusterId, List<Listed> members, boolean current) {
 
     /** Returns the members and the expected members, as far as {@code store} has applied the log. */
     static List<Listed> known(Datastore store) {
-        // A member leaves the first list for the second, so this order cannot miss it.
+        // Read the expected members first: a joining member moves from that list to the member list, so this order
+        // cannot miss it.
         Map<Long, Listed> members = new LinkedHashMap<>();
         store.memberOrders()
                 .expected()

@@ -96,7 +96,8 @@ public final class EtcdCommand {
                 configuration,
                 () -> {
                     Configuration again = translation.load(folder, environment);
-                    var unused = NodeSettings.ofFrontEnd(again, folder.root()); // throws if it is invalid
+                    var unused = NodeSettings.ofFrontEnd(
+                            again, folder.root()); // throws if the reloaded configuration is invalid
                     return again;
                 },
                 frontEnd);

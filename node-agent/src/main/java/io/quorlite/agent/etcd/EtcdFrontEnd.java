@@ -89,7 +89,7 @@ final class EtcdFrontEnd implements FrontEnd {
     private @Nullable ReplicaKeeper keeper;
 
     /**
-     * Validates the flags that it uses.
+     * Creates the front end, and validates the flags that it uses.
      *
      * @param systemdSocket the socket on which systemd waits for the node, or null
      */
@@ -305,7 +305,8 @@ final class EtcdFrontEnd implements FrontEnd {
 
     /**
      * At the first start in a directory, gives the member the peer URLs in its flags. A restored directory has a
-     * placeholder, which only a single member can change safely. Later, as in etcd, only {@code member update} does so.
+     * placeholder peer address, which is safe to change only in a single-node cluster. Later, as in etcd, only
+     * {@code member update} changes the peer URLs.
      */
     private void reconcilePeerUrls(Datastore store, Member self)
             throws IOException, ExecutionException, InterruptedException {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The response to a replica with an empty directory that asks to join. Exactly one of the parts is set.
  *
  * @param invitation the IDs under which the leader has added the replica
- * @param emptyOf the number of replicas that the responder has been told, if it has no data either; otherwise 0
+ * @param emptyOf the number of replicas that the responder's {@code --quorlite-replicas} declares, if the responder has
+ *     no data either; otherwise 0
  * @param refusal why a responder with data has added nothing; otherwise empty
  */
 record JoinResponse(DatastoreConfig.@Nullable Invitation invitation, int emptyOf, String refusal) {

@@ -64,7 +64,8 @@ record MemberBootstrap(
         if (folder.hasData()) {
             return resume(flags, folder);
         }
-        DurableFile.delete(folder.root().resolve(FORCE_NEW_CLUSTER.key())); // it must not apply to later data
+        DurableFile.delete(folder.root()
+                .resolve(FORCE_NEW_CLUSTER.key())); // a leftover force-new-cluster request must not apply to later data
         Optional<Replicas> replicas = Replicas.of(flags);
         if (replicas.isPresent()) {
             return new ReplicaBootstrap(replicas.get(), port).await();
@@ -83,8 +84,9 @@ record MemberBootstrap(
     }
 
     /**
-     * Starts with the state {@code new}, after checking with the peers that already run. A launcher such as a
-     * StatefulSet always passes that state, even to a member that was removed and added again.
+     * Handles {@code --initial-cluster-state=new}: founds the cluster, or joins it if a running peer shows that this
+     * member was added again. A launcher such as a StatefulSet always passes that state, even to a member that was
+     * removed and added again.
      */
     private static MemberBootstrap foundOrRejoin(InitialCluster cluster, String token, EtcdPeerPort port)
             throws InterruptedException {

@@ -60,7 +60,7 @@ final class NodeConfiguration {
         given.put(SettingKey.NAME, new Setting(flags.text(NAME), NAME.toString()));
         defaults.put(
                 SettingKey.BACKUP_SCHEDULE,
-                new Setting("cluster", "default")); // etcd's volumes are sized without backups
+                new Setting("cluster", "default")); // no backups by default: etcd's volumes are not sized for them
         // The node replaces a hung leader after four to eight of its timeouts, and etcd after one to two of its own.
         // Half of etcd's default is the node's default.
         put(
@@ -101,7 +101,7 @@ final class NodeConfiguration {
                 progress.isZero()
                         ? "10m"
                         : Math.max(100, Math.min(progress.toMillis(), TimeUnit.DAYS.toMillis(1)))
-                                + "ms"); // as etcd treats these values
+                                + "ms"); // as in etcd, 0 selects ten minutes, and the minimum is 100 ms
         Duration slow = flags.duration(WARNING_UNARY_REQUEST_DURATION); // as in etcd, 0 selects the default
         put(
                 SettingKey.SLOW_REQUEST_THRESHOLD,

@@ -40,7 +40,8 @@ final class Preflight {
     int run(Map<String, String> environment) {
         RunningEtcd etcd = new RunningEtcd(folder.root(), EtcdFrontEnd.setup(flags));
         AtomicReference<@Nullable Listeners> loaded = new AtomicReference<>();
-        // The files come first, because --auto-tls would create a certificate in a directory that etcd does not use.
+        // Check etcd's data files before the flags. Otherwise --auto-tls could create a certificate in a directory that
+        // etcd does not use.
         if (report("data", etcd::files)) {
             report("flags", () -> {
                 loaded.set(load(environment));

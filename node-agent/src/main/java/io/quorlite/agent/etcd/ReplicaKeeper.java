@@ -136,7 +136,10 @@ final class ReplicaKeeper implements AutoCloseable {
         return new JoinResponse(new DatastoreConfig.Invitation(listing.clusterId(), added.id()), 0, "");
     }
 
-    /** A new leader has not heard from any member yet, so this method also sends a request. */
+    /**
+     * Returns whether a member is reachable. Falls back to a status request, because a new leader has had no response
+     * from any member yet.
+     */
     private boolean responds(long memberId) {
         return isReachable(memberId)
                 || store.membership()

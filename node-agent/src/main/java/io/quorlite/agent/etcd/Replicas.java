@@ -122,7 +122,7 @@ final class Replicas {
         return new PeerAddress(name(member) + address.host().substring(name.length()), address.port());
     }
 
-    /** Returns the numbers of the other members among the first {@code count}. */
+    /** Returns the ordinals from 0 to {@code count - 1}, without this member's. */
     List<Integer> others(int count) {
         return IntStream.range(0, count)
                 .filter(member -> member != ordinal)

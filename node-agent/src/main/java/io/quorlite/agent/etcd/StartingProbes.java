@@ -42,7 +42,9 @@ final class StartingProbes implements AutoCloseable {
                             request -> request.parameter("serializable").equals("true") ? LIVE : readiness(request));
             try {
                 servers.add(PeerServer.start(port));
-            } catch (IOException e) { // the server reports this later; a running etcd is reported first
+            } catch (
+                    IOException
+                            e) { // the node's server reports the bind failure later, after the check for a running etcd
                 LOG.debug("cannot answer probes during the start", e);
             }
         }

@@ -38,7 +38,8 @@ final class ClientPorts {
                 .requestBytesMax(settings.requestBytesMax())
                 .pageOrigins(settings.pageOrigins());
         CompletableFuture<EtcdServer> started = new CompletableFuture<>();
-        // Rendering reads the Raft log's status and the disk's, so it must not run on an event loop of the clients.
+        // Rendering the metrics reads the status of the Raft log and of the disk, so it must not run on an event loop
+        // that serves clients.
         Supplier<CompletableFuture<String>> nodeMetrics =
                 () -> started.thenApplyAsync(server -> NodeMetrics.text(node, server));
         EtcdServer server = frontEnd != null

@@ -14,7 +14,10 @@ import java.util.Set;
  * are those that every release applies to a join request.
  */
 final class ExtraNames {
-    /** A join request lists the advertised host twice. */
+    /**
+     * The maximum number of extra names. It leaves two of a certificate's hosts free, because a join request lists the
+     * advertised host twice.
+     */
     private static final int NAMES_MAX = LeafCertificates.HOSTS_MAX - 2;
 
     private static final int LENGTH_MAX = 200;

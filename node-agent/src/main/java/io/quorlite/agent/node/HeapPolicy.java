@@ -129,7 +129,7 @@ final class HeapPolicy {
     /** Returns the percentage of the old generation to keep free after any full collection, including the JVM's own. */
     int freePercent() {
         if (dropCaches) {
-            return 0; // load has touched the free space, which would stay resident
+            return 0; // the earlier load has touched the free heap pages, so they would stay resident if they were kept
         }
         long target = isQuiet() ? targetBytes(0) : targetBytes(BUSY_HEADROOM_BYTES);
         return (int) (100 - 100 * last.liveBytes / target);

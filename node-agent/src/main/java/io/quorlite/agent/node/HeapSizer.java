@@ -29,7 +29,10 @@ final class HeapSizer {
      */
     private static final long LIVE_BYTES_MIN = 12L << 20;
 
-    /** The longest pause for returning memory, in election timeouts. Followers wait for at least twice as long. */
+    /**
+     * The longest GC pause that is accepted to return memory to the OS, in election timeouts. Followers wait at least
+     * twice as long before they start an election.
+     */
     private static final int PAUSE_ELECTION_TIMEOUTS_MAX = 2;
 
     private static final AtomicBoolean STARTED = new AtomicBoolean();

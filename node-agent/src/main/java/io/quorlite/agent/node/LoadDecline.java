@@ -13,7 +13,9 @@ final class LoadDecline {
     /** The least allocation within one window that counts as load. A few writes a second allocate a third of it. */
     private static final long LOAD_BYTES_MIN = 48L << 20;
 
-    /** Load has ended if a window's allocation is below this fraction of the highest. */
+    /**
+     * Load has ended if the current window's allocation is below the peak window's allocation divided by this number.
+     */
     private static final int DECLINE_DIVISOR = 3;
 
     private final long[] window = new long[WINDOW_SAMPLES];

@@ -142,7 +142,7 @@ public final class RunningNode {
     }
 
     private void stopGracefully(CountDownLatch stopped) {
-        boolean requested = stopped.getCount() > 0; // otherwise the node has already stopped itself
+        boolean requested = stopped.getCount() > 0; // false if the node has already stopped itself
         if (requested) {
             LOG.info("node {} is stopping", settings.name());
             node.store().handOver(LEADER_TRANSFER_TIMEOUT).join();

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The driver's only lasting thread, which calls {@link GrpcConnection#tick} on all open connections once a second. The
- * thread exits after the last connection has closed. Thread-safe.
+ * The driver's only long-lived thread, which calls {@link GrpcConnection#tick} on all open connections once a second.
+ * The thread exits after the last connection has closed. Thread-safe.
  */
 final class ConnectionMonitor {
     private static final Set<GrpcConnection> OPEN = new HashSet<>(); // also guards the next field

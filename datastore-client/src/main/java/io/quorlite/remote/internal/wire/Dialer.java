@@ -100,7 +100,8 @@ final class Dialer {
         }
         String name = "the proxy " + proxy.getHostString() + ":" + proxy.getPort();
         StringBuilder response = new StringBuilder();
-        ByteBuffer next = ByteBuffer.allocate(1); // the bytes after the response belong to the server
+        ByteBuffer next = ByteBuffer.allocate(
+                1); // read one byte at a time: the bytes after the proxy's response come from the server
         while (response.indexOf("\r\n\r\n", response.length() - 4) < 0) {
             int count = socket.read(next.clear());
             if (count < 0 || response.length() >= PROXY_RESPONSE_BYTES_MAX) {

@@ -30,13 +30,16 @@ public final class GrpcConnection implements AutoCloseable {
 
     static final int PING_TIMEOUT_SECONDS = 10;
 
-    /** Holds an incomplete frame and a decrypted TLS record. */
+    /** The buffer size in bytes, which is enough for an incomplete HTTP/2 frame plus a decrypted TLS record. */
     private static final int BUFFER_BYTES = 3 * Http2Codec.FRAME_BYTES_MAX;
 
     /** The time after a read for which {@link #poll} skips its system call, as it does between back-to-back calls. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** The limit of reads by a thread that awaits no response, so that one connection cannot occupy the monitor. */
+    /**
+     * The maximum number of consecutive socket reads by a thread that is not waiting for a response, so that one
+     * connection cannot occupy the {@code ConnectionMonitor} thread.
+     */
     private static final int POLL_READS_MAX = 64;
 
     private final ClientSocket socket;
@@ -243,7 +246,10 @@ public final class GrpcConnection implements AutoCloseable {
         }
     }
 
-    /** Reads from the socket once, and sends what has become possible. Returns whether there were any bytes. */
+    /**
+     * Reads the available input once, and then writes the queued frames that can now be sent. Returns whether any bytes
+     * were received.
+     */
     private boolean read() {
         lock.lock();
         try {
@@ -309,7 +315,7 @@ public final class GrpcConnection implements AutoCloseable {
         try {
             if (closed == null) {
                 closed = status;
-                codec.end(status); // before the socket wakes a waiting thread
+                codec.end(status); // end the call first, because closing the socket wakes a waiting thread
                 socket.close();
                 ConnectionMonitor.remove(this);
             }

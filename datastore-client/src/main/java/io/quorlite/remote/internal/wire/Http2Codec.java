@@ -22,7 +22,10 @@ final class Http2Codec {
     static final int MESSAGE_BYTES_MAX = 4 << 20;
     static final int HEADER_BYTES_MAX = 64 << 10;
 
-    /** The limit of unsent frames other than data, which a server could cause by sending pings without reading. */
+    /**
+     * The maximum number of queued control frames (frames other than data). Without it, a server could make the queue
+     * grow by sending pings without reading the replies.
+     */
     static final int CONTROL_FRAMES_MAX = 1_000;
 
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -10,7 +10,10 @@ package io.quorlite.internal.backup.changes;
  */
 record AppliedMark(
         long index, long term, long revision, long stateHash, long millis, long earliestMillis, long clockOffset) {
-    /** Returns this mark as the replacement of the mark before it. */
+    /**
+     * Returns a copy of this mark that also covers the log entries of {@code previous}, and so has the earlier of the
+     * two {@code earliestMillis} values.
+     */
     AppliedMark absorbing(AppliedMark previous) {
         return new AppliedMark(
                 index,

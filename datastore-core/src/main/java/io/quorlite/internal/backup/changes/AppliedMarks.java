@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The times at which a member applied its recent log entries, which carry no time themselves. Never empty. Thread-safe. */
 final class AppliedMarks {
-    /** The precision of an entry's time. It divides a second, so a restore to a whole second is exact. */
+    /**
+     * The precision of an entry's time. A second is a multiple of this value, so a restore to a whole second is exact.
+     */
     static final long SLOT_MILLIS = 100;
 
     /** The maximum number of marks. Beyond it every second mark is dropped, and the remaining marks cover wider ranges of time. */
@@ -16,7 +18,10 @@ final class AppliedMarks {
 
     private final TreeMap<Long, AppliedMark> marks = new TreeMap<>(); // by log index
 
-    /** Creates the marks of a member whose entries up to {@code first} were applied at an unknown earlier time. */
+    /**
+     * Creates a record of apply times that starts with {@code first}. The entries up to that mark's index were applied
+     * at an unknown earlier time.
+     */
     AppliedMarks(AppliedMark first) {
         marks.put(first.index(), first);
     }

@@ -23,7 +23,7 @@ public final class ChangeClock {
     private final long process = ThreadLocalRandom.current().nextLong();
 
     private volatile long liveIndex =
-            Long.MAX_VALUE; // this member applied the entries up to here late, or at an unknown time
+            Long.MAX_VALUE; // this member applied the entries up to this index late, or at an unknown time
     private volatile @Nullable Long leaderOffset; // the leader's wall clock minus this member's steady clock
     private long comparedIndex; // guarded by this
 
@@ -35,7 +35,10 @@ public final class ChangeClock {
         this.unmarked = new ChangeCursor(log, marks);
     }
 
-    /** Notes the time of the member's current state. Runs on the apply thread after each batch. */
+    /**
+     * Records the current time as the time at which this member applied its newest entry. Runs on the apply thread
+     * after each batch.
+     */
     void applied() {
         marks.add(mark(true));
     }
@@ -73,8 +76,9 @@ public final class ChangeClock {
     }
 
     /**
-     * Returns the time mark that this member should commit as the leader of {@code term}. Returns null if the log has the times of all changes, by
-     * this member's clock.
+     * Returns the transaction with which this member, as the leader of {@code term}, writes the next time mark: a
+     * record of when it applied the recent entries. Returns null if all client changes already have a time, and the
+     * latest mark was written with this process's current clock.
      */
     public @Nullable SystemTxn nextMark(String history, long term) {
         SystemRecord stored = state.records().get(TimeMark.RECORD);
@@ -100,7 +104,10 @@ public final class ChangeClock {
                 List.of(new SystemTxn.Change(TimeMark.RECORD, next.encode())));
     }
 
-    /** Compares the newest time mark with this member's own time of the same entry, and then forgets the own times up to {@code index}. */
+    /**
+     * Updates the estimate of the leader's clock offset, by comparing the times at which the leader and this member
+     * applied the last entry of the newest time mark. Then discards this member's apply times up to {@code index}.
+     */
     synchronized void forgetUpTo(long index) {
         TimeMark recorded = recorded();
         long markedIndex = recorded == null ? 0 : recorded.last().index();
@@ -118,7 +125,10 @@ public final class ChangeClock {
         return offset == null ? 0 : offset - (millis.getAsLong() - steadyMillis.getAsLong());
     }
 
-    /** Returns this member's own time of an entry that no time mark covers, corrected to the leader's clock. */
+    /**
+     * Returns the time at which this member applied an entry, corrected to the leader's clock. Used for an entry whose
+     * time the leader has not recorded in the log.
+     */
     Time own(long index, AppliedMark mark) {
         Long offset = leaderOffset;
         long skew = offset == null || Math.abs(offset - mark.clockOffset()) <= TimeMark.SKEW_MILLIS

@@ -4,7 +4,10 @@ import io.quorlite.internal.raft.CommittedLog;
 import io.quorlite.replication.CommittedEntry;
 import java.util.OptionalLong;
 
-/** Finds the first client's change after a log index, and remembers how far it has read. Thread-safe. */
+/**
+ * Finds the first log entry after a given index that changes clients' data, and remembers how far it has read.
+ * Thread-safe.
+ */
 final class ChangeCursor {
     private final CommittedLog log;
     private final AppliedMarks marks;
@@ -36,7 +39,10 @@ final class ChangeCursor {
         return OptionalLong.empty();
     }
 
-    /** Returns the last entry that the latest search has found to hold no change, or the start of that search. */
+    /**
+     * Returns the log index up to which the latest {@code firstAfter} call found no change to clients' data. That is
+     * the call's start index if it passed no entry.
+     */
     synchronized long readIndex() {
         return unchangedTo;
     }

@@ -36,10 +36,16 @@ import org.jspecify.annotations.Nullable;
  * slow consumer cannot delay clients. A member has at most one open feed. Thread-safe.
  */
 public final class ChangeFeed implements AutoCloseable {
-    /** A segment ends with the entry that reaches this size. */
+    /**
+     * The size limit of a continuous backup's segment, in bytes. A segment ends with the log entry that reaches the
+     * limit.
+     */
     static final long SEGMENT_BYTES_MAX = 64L << 20;
 
-    /** A segment also ends at this fraction of the free disk space, because the caller stores it in a file before the upload. */
+    /**
+     * Limits a segment to the free disk space divided by this number, because the caller stores the segment in a file
+     * before the upload.
+     */
     private static final int SEGMENT_FREE_SHARE = 16;
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -56,14 +62,15 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     /**
-     * A stream that was written.
+     * The description of a segment or base backup that was written.
      *
      * @param lastIndex the last log entry in the stream
      * @param millis the time of the last change
-     * @param revision the revision after that entry; for a segment that reached its size limit, possibly a slightly later one
+     * @param revision the revision after the entry {@code lastIndex}; for a segment that reached its size limit,
+     *     possibly a slightly later one
      * @param bytes the size of the snapshot and the entries
-     * @param stateHash the state hash after that entry; null if unknown
-     * @param breaks the clock breaks that a reader of the stream's times must know
+     * @param stateHash the state hash after the entry {@code lastIndex}; null if unknown
+     * @param breaks the discontinuities of the leader's clock, which are needed to interpret the entries' times
      */
     public record Written(
             long lastIndex,
@@ -211,7 +218,7 @@ public final class ChangeFeed implements AutoCloseable {
             AppliedMark last = clock.newest();
             Range range = new Range(index, index < last.index() ? awaitStored(last) : last, recorded);
             if (markedIndex > index || log.isCompacted(markedIndex + 1)) {
-                range.lastChange = index; // the snapshot may have changes without a time
+                range.lastChange = index; // the snapshot may include changes whose time the leader has not recorded yet
                 range.scan(index, Long.MAX_VALUE, markWait);
             } else {
                 range.scan(markedIndex, Long.MAX_VALUE, markWait);
@@ -234,7 +241,10 @@ public final class ChangeFeed implements AutoCloseable {
         }
     }
 
-    /** Returns the newest time mark of this history, or null if the leader writes none in time, as a leader of release 0.3 does. */
+    /**
+     * Waits until the newest time mark has the Raft log ID {@code history}, and returns that mark. Returns null on
+     * timeout; a leader of release 0.3 never writes time marks.
+     */
     private @Nullable TimeMark awaitMarkOf(String history, Duration wait) throws IOException {
         long endNanos = System.nanoTime() + wait.toNanos();
         do {
@@ -248,11 +258,14 @@ public final class ChangeFeed implements AutoCloseable {
         return null;
     }
 
-    /** The entries of one stream. The log is read twice, because an entry's time is in a later entry. */
+    /**
+     * The range of log entries in one segment or base backup. The log is read twice, because the leader records an
+     * entry's time in a later entry.
+     */
     private final class Range {
         private final long after;
         private final AppliedMark last;
-        private final @Nullable TimeMark recorded; // applied before last
+        private final @Nullable TimeMark recorded; // the newest time mark, read before the field last was determined
         private final EntryTimes times = new EntryTimes();
         private long lastIndex;
         private long lastChange; // 0 if the range has no client's change
@@ -319,7 +332,10 @@ public final class ChangeFeed implements AutoCloseable {
                     lastIndex, millis, ownMark(lastIndex).revision(), bytes, hashAfter(lastIndex), times.breaks());
         }
 
-        /** Returns the time since which the data has been as it is after the range, by the clock that applies at the range's end. */
+        /**
+         * Returns the time of the last change to the data at or before the end of this range. If the leader's clock had
+         * a discontinuity between that change and the range's end, returns the first time from the new clock instead.
+         */
         private long endMillis() {
             long millis = lastChange == 0 && recorded != null
                     ? recorded.last().millis()

@@ -39,10 +39,13 @@ final class ChangeFormat {
     /** The kind of note that says how precise the times of the following entries are. */
     static final long PRECISION = 2;
 
-    /** The precision of a time that the leader noted as the entry committed. */
+    /** The value of {@code earliestMillis} for an exact time, which the leader noted when the entry was committed. */
     static final long EXACT = -1;
 
-    /** The precision of a time at which the uploader applied the entry, possibly late. Applies until the first note. */
+    /**
+     * The value of {@code earliestMillis} for the time at which the uploading member applied the entry, which may be
+     * later than the commit. It is the default until a stream's first {@code PRECISION} note.
+     */
     static final long BY_UPLOADER = -2;
 
     private ChangeFormat() {}

@@ -51,7 +51,7 @@ public final class ChangeReplay implements AutoCloseable {
     private long goodMillis;
 
     /**
-     * The first change that a replay to a time has omitted.
+     * The first change that a point-in-time replay has omitted.
      *
      * @param earliestMillis the start of the range up to {@code millis} in which the change was committed; {@code Long.MAX_VALUE} if
      *     {@code millis} is precise
@@ -107,7 +107,7 @@ public final class ChangeReplay implements AutoCloseable {
     private static void receive(DataInputStream in, Path snapshot, Path directory, Throttle throttle)
             throws IOException {
         long bytes = in.readLong();
-        // the databases, and the backup that is made from them
+        // twice the snapshot's size: for the databases, and for the backup that is made from them
         DatabaseCopies.requireSpace(2 * bytes, directory);
         byte[] buffer = new byte[BUFFER_BYTES];
         try (OutputStream out = Files.newOutputStream(snapshot)) {
@@ -150,7 +150,8 @@ public final class ChangeReplay implements AutoCloseable {
                 throw new DamagedBackupException(
                         "it has log entry " + index + " directly after entry " + appliedIndex());
             }
-            // segments overlap with the base backup, and with each other after a takeover
+            // skip applied entries: segments overlap with the base backup, and with each other after another member has
+            // taken over the uploads
             if (index > appliedIndex()) {
                 if (!verify(next.predecessorHash(), point) || !applyNew(next, point)) {
                     return true;
@@ -185,7 +186,10 @@ public final class ChangeReplay implements AutoCloseable {
         return false;
     }
 
-    /** Compares the state with a recorded hash. Returns false if the hash differs, but {@code point} needs nothing after the last good state. */
+    /**
+     * Compares the replayed state with a recorded hash, and returns whether the replay continues. Returns false instead
+     * of throwing if the hash differs but the last verified state already reaches {@code point}.
+     */
     private boolean verify(@Nullable Long expected, RecoveryPoint point) throws HashMismatchException {
         if (expected == null || mismatch != null) {
             return true;
@@ -220,8 +224,9 @@ public final class ChangeReplay implements AutoCloseable {
     }
 
     /**
-     * Returns whether the state at {@code point} is known to belong to one history. If not, the replay has stopped in a segment before any of that
-     * segment's hashes, and only a second replay to the segment's end can tell.
+     * Returns whether the replayed entries up to {@code point} are known to come from the same Raft log. If not, the
+     * replay stopped inside a segment before it reached any of that segment's state hashes, and only a second replay to
+     * the segment's end can verify them.
      */
     public boolean isVerified(RecoveryPoint point) {
         return segmentVerified || mismatch != null || (!changedSinceGood && covers(point));
@@ -283,7 +288,10 @@ public final class ChangeReplay implements AutoCloseable {
         return new DataInputStream(new BufferedInputStream(in, BUFFER_BYTES));
     }
 
-    /** Runs a step on a stack that is large enough for SQLite, and reports every kind of corrupt input in one way. */
+    /**
+     * Runs a step on a stack that is large enough for SQLite, and reports every kind of corrupt input as a
+     * {@code DamagedBackupException}.
+     */
     private static <T> T guarded(LargeStack.Task<T, IOException> step) throws IOException {
         try {
             return LargeStack.call(step);

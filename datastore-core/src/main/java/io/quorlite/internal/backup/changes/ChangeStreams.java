@@ -19,7 +19,9 @@ public final class ChangeStreams {
     /** The cluster and the Raft log that a stream belongs to. */
     public record Owner(long clusterId, String history) {}
 
-    /** Opens the content of a segment, which fails at its end if it is corrupt. */
+    /**
+     * A source of a segment's content. If the segment is corrupt, the opened stream throws when it reaches its end.
+     */
     public interface Segment {
         InputStream open() throws IOException;
     }

@@ -36,7 +36,8 @@ final class ClientChanges {
                             || change.name().startsWith(DatabaseRecord.PREFIX)
                             || change.name().startsWith(PrefixQuota.RECORDS));
         }
-        // a restore ends all logins, and restarts every lease with its full TTL
+        // logins and lease checkpoints do not count: a restore ends all logins, and restarts every lease with its full
+        // TTL
         return !(command instanceof Command.Login || command instanceof Command.LeaseCheckpoint);
     }
 }

@@ -11,7 +11,7 @@ final class EntryTimes {
     /**
      * The time of an entry.
      *
-     * @param millis a time at which the entry was committed or had been committed
+     * @param millis a time at or before which the entry was committed
      * @param earliestMillis see {@link ChangeFormat.TimedEntry#earliestMillis}
      */
     record Time(long millis, long earliestMillis) {}
@@ -21,7 +21,9 @@ final class EntryTimes {
     private final TreeMap<Long, Known> slots = new TreeMap<>(); // by log index
     private final List<ClockBreak> breaks = new ArrayList<>();
 
-    /** Adds the next mark in log order. Ignores a mark that lost against another one with the same predecessor. */
+    /**
+     * Adds the next mark in log order. Ignores a mark if another mark with the same predecessor was added before it.
+     */
     void add(TimeMark mark) {
         if (mark.previousIndex() < coveredIndex()) {
             return;

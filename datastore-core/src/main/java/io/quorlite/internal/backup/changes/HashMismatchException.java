@@ -2,7 +2,10 @@ package io.quorlite.internal.backup.changes;
 
 import java.io.IOException;
 
-/** A replay has reached another state than a segment recorded: the segment belongs to another history, or its writer had diverged. */
+/**
+ * Thrown if the state hash of a replay differs from the hash that a segment recorded. Either the segment belongs to
+ * another Raft log, or the member that wrote it had diverged.
+ */
 public final class HashMismatchException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -20,7 +23,7 @@ public final class HashMismatchException extends IOException {
         return goodRevision;
     }
 
-    /** Returns the time of the last change before that state. */
+    /** Returns the time of the last change that is included in the last state whose hash was verified. */
     public long goodMillis() {
         return goodMillis;
     }

@@ -98,7 +98,9 @@ final class OfflineReplica implements AutoCloseable {
         }
     }
 
-    /** Deletes compacted rows, and reports the errors that a member would repair with a snapshot. */
+    /**
+     * Deletes compacted rows, and throws if a database has an error that a running member would repair with a snapshot.
+     */
     private void finishStep() throws IOException {
         sweep(state);
         requireHealthy();

@@ -35,10 +35,13 @@ record TimeMark(
         List<ClockBreak> breaks) {
     static final String RECORD = "backup/time";
 
-    /** Two clocks that differ by less count as the same clock. */
+    /** The clock difference, in milliseconds, up to which two clocks count as the same clock. */
     static final long SKEW_MILLIS = 2_000;
 
-    /** The limit for the slots of a mark. Older slots are merged into the first one. */
+    /**
+     * The maximum number of slots (ranges of log entries with one time) in a time mark. If there are more, the oldest
+     * are merged into one.
+     */
     private static final int SLOTS_MAX = 64;
 
     private static final int VERSION = 1;
@@ -85,7 +88,7 @@ record TimeMark(
                 breaks.add(new ClockBreak(index, millis, mark.millis(), false));
                 millis = mark.millis();
             }
-            millis = Math.max(millis, mark.millis()); // times never decrease between two breaks
+            millis = Math.max(millis, mark.millis()); // times never decrease, except at a ClockBreak
             slots.add(new Slot(mark.index(), millis, mark.earliestMillis()));
             sameProcess = true;
             offset = mark.clockOffset();

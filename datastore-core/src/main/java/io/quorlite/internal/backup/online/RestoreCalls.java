@@ -235,8 +235,8 @@ public final class RestoreCalls {
             long end = System.nanoTime() + PREFLIGHT_TIMEOUT.toNanos();
             while (true) {
                 Map<Long, String> responses = preflight.responses(request);
-                superseded =
-                        !preflight.isCurrent(request); // check after reading: a newer request may have cleared them
+                superseded = !preflight.isCurrent(
+                        request); // check after reading the responses: a newer request may have cleared them
                 if (superseded) {
                     throw new DatastoreException(
                             Kind.OVERLOADED,

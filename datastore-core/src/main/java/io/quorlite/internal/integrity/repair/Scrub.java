@@ -43,7 +43,7 @@ public final class Scrub {
     private final Executor maintenance;
     private final Consumer<Throwable> fatal;
     private final AtomicInteger pauseTicksLeft = new AtomicInteger(); // ticks until the next pass
-    private long next; // this and revisionSeen are used only by the maintenance thread
+    private long next; // this field and revisionSeen are used only by the maintenance thread
     private long revisionSeen;
 
     /**
@@ -94,7 +94,7 @@ public final class Scrub {
             log.debug("skipping the background checksum scan: {}", outOfService.getMessage());
         } catch (CorruptRowException e) {
             next = Math.max(from, e.rowId())
-                    + 1; // a single-node cluster keeps running, and needs to know every such row
+                    + 1; // resume after this row: a single-node cluster keeps running, and must find every corrupt row
             fatal.accept(e);
         } catch (RuntimeException | Error e) {
             pauseTicksLeft.set(PAUSE_TICKS);

@@ -13,7 +13,10 @@ final class EventBatch {
     private final List<KeyEvent> events = new ArrayList<>();
     private final PreviousVersions previous;
 
-    /** The store's revision after each compaction, by the number of events that precede the compaction. */
+    /**
+     * The store's revision after each compaction in this batch. The map's key is the number of events collected before
+     * that compaction.
+     */
     private final Map<Integer, Long> reached = new HashMap<>();
 
     /**

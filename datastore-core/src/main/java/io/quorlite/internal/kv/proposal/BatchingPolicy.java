@@ -11,15 +11,22 @@ import java.util.concurrent.TimeUnit;
  * command that misses one fsync or round trip loses more time than batching saves. Guarded by the proposer's lock.
  */
 final class BatchingPolicy {
-    /** The number of queued commands that are worth an entry, however many are in flight. */
+    /**
+     * The number of queued commands at which they stop waiting and are sent as a log entry, however many commands are
+     * in flight.
+     */
     static final int WAITING_COMMANDS_MAX = 128;
 
-    /** The size of queued commands that is worth an entry, however many are in flight. */
+    /**
+     * The total size of queued commands, in bytes, at which they stop waiting and are sent as a log entry, however many
+     * commands are in flight.
+     */
     static final int WAITING_BYTES_MAX = 128 << 10;
 
     /**
-     * The time after the last entry from which commands no longer wait: that entry was lost, or another member is slow.
-     * No timer runs, so the limit takes effect at the next command, applied entry or tick.
+     * The longest time that commands wait, counted from when the last log entry was sent. If that entry is still in
+     * flight by then, it was lost or another member is slow. No timer runs, so the limit takes effect at the next
+     * command, applied entry or tick.
      */
     static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
 

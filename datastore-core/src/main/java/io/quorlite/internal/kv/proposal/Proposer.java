@@ -69,8 +69,9 @@ public final class Proposer {
     private static final int WAIT_DIVISOR = 2;
 
     /**
-     * The rate of the slowest link that a chunk of an SQL commit or of a restore waits for. Such a command is proposed
-     * again after a timeout, so on a slow link a fixed timeout would add duplicates faster than they can be sent.
+     * The slowest link speed that is tolerated for a chunk of an SQL commit or of a restore: the chunk's timeout may be
+     * extended by its transfer time at this rate. Such a command is proposed again after a timeout, so on a slow link a
+     * fixed timeout would add duplicates faster than they can be sent.
      */
     private static final int SLOWEST_BYTES_PER_SECOND = 2 << 10;
 
@@ -258,7 +259,7 @@ public final class Proposer {
     private void adaptBatching() {
         synchronized (lock) {
             if (judgedSequence == lastSequence) {
-                return; // an idle member skips the query
+                return; // no new commands, so there is no need to query the commit speed
             }
             judgedSequence = lastSequence;
         }

@@ -44,7 +44,9 @@ public final class AppliedBarriers {
      * {@linkplain #stillLeads still leads}.
      */
     public @Nullable ReplicationStatus caughtUpLeader() {
-        long appliedTerm = applied.term(); // read first: only an entry of its own term makes a commit index complete
+        long appliedTerm =
+                applied.term(); // read first: a leader's commit index is current only after an entry of its own term is
+        // committed
         ReplicationStatus status = replication.status();
         return status.isLeader() && status.term() == appliedTerm && applied.get() >= status.commitIndex()
                 ? status

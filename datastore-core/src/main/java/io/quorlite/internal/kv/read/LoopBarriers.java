@@ -24,7 +24,7 @@ final class LoopBarriers {
 
     private final Supplier<CompletableFuture<Void>> barriers;
 
-    /** The batch of the calling loop whose barrier has not started yet, if there is one. */
+    /** The reads that the calling event loop has collected for its next read barrier; null if there are none. */
     private final ThreadLocal<@Nullable List<WaitingRead>> open = new ThreadLocal<>();
 
     /** @param barriers starts a read barrier */

@@ -207,7 +207,7 @@ public final class ReadPath {
         }
         try {
             Boolean many = state.tryUse(store -> store.holdsMoreThan(keys, SHORT_KEYS_MAX));
-            return many == null || many; // null: the database is being replaced, which takes long
+            return many == null || many; // null means that the database is being replaced, so the read will wait long
         } catch (DatastoreException closed) {
             return false; // the read itself reports the error
         }

@@ -59,7 +59,7 @@ public final class CompactionSweep {
     private boolean scheduled; // guarded by this
     private boolean again; // guarded by this
     private boolean lagging; // guarded by this
-    private long revisionSeen; // this and seenNanos are used only by the maintenance thread
+    private long revisionSeen; // this field and seenNanos are used only by the maintenance thread
     private long seenNanos;
 
     public CompactionSweep(

@@ -54,7 +54,7 @@ public final class StoreSnapshots {
     private enum Purpose {
         BACKUP,
         MEMBER,
-        /** A member that verifies the snapshot instead of this member. */
+        /** A member that verifies the snapshot itself, so that this member does not. */
         VERIFYING_MEMBER
     }
 
@@ -114,7 +114,10 @@ public final class StoreSnapshots {
         return null;
     }
 
-    /** Returns null if an SQL database is missing. Releases {@code keys} unless it returns a snapshot. */
+    /**
+     * Builds a snapshot from the pinned key-value database and a copy of the SQL databases in the file {@code rest}.
+     * Returns null if an SQL database is missing. Releases {@code keys} unless it returns a snapshot.
+     */
     private @Nullable PinnedSnapshot withDatabases(PinnedFile keys, Path rest) throws IOException {
         PinnedSnapshot snapshot = null;
         try {

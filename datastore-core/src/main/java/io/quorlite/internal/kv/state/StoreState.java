@@ -376,7 +376,10 @@ public final class StoreState implements AutoCloseable {
         return opened.store.isUnsaved();
     }
 
-    /** Returns whether the unsaved changes {@linkplain Store#isSaveDue should not wait} for more. */
+    /**
+     * Returns whether the unsaved changes {@linkplain Store#isSaveDue should be written} to the database file now,
+     * instead of waiting for more changes.
+     */
     boolean isSaveDue() {
         return opened.store.isSaveDue();
     }

@@ -70,7 +70,8 @@ public final class StoreFileReader implements AutoCloseable {
     }
 
     /**
-     * Returns the system records in the file. A backup contains only the records for users, roles and SQL databases.
+     * Returns the system records in the file. A backup contains only the records for users, roles, prefix quotas and
+     * SQL databases.
      */
     public List<SystemRecord> records() {
         try {

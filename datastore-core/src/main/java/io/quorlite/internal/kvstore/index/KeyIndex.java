@@ -35,7 +35,7 @@ public final class KeyIndex {
     private @Nullable Bytes foundKey;
 
     private @Nullable KeyHistory foundHistory;
-    private @Nullable SpaceCounter foundSpace; // of the chunk of foundKey
+    private @Nullable SpaceCounter foundSpace; // the space counter of the chunk that contains foundKey
 
     /** The prefixes whose space is kept up to date with each change; see {@link #track}. */
     private volatile PrefixTable<SpaceCounter> tracked =
@@ -138,7 +138,7 @@ public final class KeyIndex {
             chunks.set(number, chunk.with(at, key, history, exists, packed));
             return chunks.get(number);
         }
-        foundKey = null; // its chunk may be the one that is split
+        foundKey = null; // clears the cached lookup, whose chunk may be the one that is split
         // Split the full chunk in half. If the key is greater than all others, start a new chunk instead, so that keys
         // added in ascending order produce full chunks.
         int half = number == chunks.length() - 1 && at == chunk.size() ? chunk.size() : chunk.size() / 2;

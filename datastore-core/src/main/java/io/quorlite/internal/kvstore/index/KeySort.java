@@ -12,10 +12,16 @@ import java.util.Deque;
 final class KeySort {
     private static final int DIGIT_BYTES = 4;
 
-    /** The bits for how many bytes the key has left. Of two keys with the same zero-padded digit, the shorter is first. */
+    /**
+     * The number of bits in a packed entry that say how many bytes the key has left. If two keys have the same four
+     * bytes after padding with zeros, the shorter key sorts first.
+     */
     private static final int LENGTH_BITS = 3;
 
-    /** Enough for 536 million keys, more than twice what a heap of 64 GiB admits. */
+    /**
+     * The number of bits in a packed entry that hold the key's position in the input. Enough for 536 million keys, more
+     * than twice what a heap of 64 GiB admits.
+     */
     private static final int NUMBER_BITS = Long.SIZE - DIGIT_BYTES * Byte.SIZE - LENGTH_BITS;
 
     private static final long NUMBER_MASK = (1L << NUMBER_BITS) - 1;

@@ -23,7 +23,10 @@ final class HeadFile implements Closeable {
     /** "QLH2" in ASCII. */
     private static final int FORMAT = 0x514c4832;
 
-    /** The number of heads that are buffered before they are written. After a crash, startup reads their rows. */
+    /**
+     * The number of heads that are buffered before they are written. After a crash, startup reads the rows of the lost
+     * heads from the database instead.
+     */
     static final int BLOCK_HEADS_MAX = 256;
 
     private static final int BLOCK_BYTES = 16 << 10;

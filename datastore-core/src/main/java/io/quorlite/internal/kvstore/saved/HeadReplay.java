@@ -5,8 +5,9 @@ import io.quorlite.mvcc.Bytes;
 import org.sqlite.SQLiteConnection;
 
 /**
- * Turns the saved heads into the database's rows: skips the heads of deleted rows, and first scans the rows that were
- * written while the store was too small for a saved index. Single use.
+ * A filter that makes the saved index's heads (history rows without their values) match the database's rows. It skips
+ * the heads of deleted rows. Before the first head, it scans the database for the rows that were written while the
+ * store was too small for a saved index. Single use.
  */
 final class HeadReplay implements HeadScan.Visitor {
     private final SQLiteConnection connection;

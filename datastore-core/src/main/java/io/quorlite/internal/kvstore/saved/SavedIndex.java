@@ -29,10 +29,16 @@ public final class SavedIndex {
     /** The bytes in use from which a database has a saved index. Scanning a smaller one takes no noticeable time. */
     public static final long DATABASE_BYTES_MIN = 8L << 20;
 
-    /** The free disk space below which no whole file of heads is written. Twice the space at which writes stop. */
+    /**
+     * The free disk space below which the saved index is not built or rewritten as a whole. It is twice the free space
+     * at which a member rejects writes.
+     */
     private static final long FREE_BYTES_MIN = 128L << 20;
 
-    /** The file of heads is rewritten after the rows of one in this many of its heads were deleted. */
+    /**
+     * The file of heads (history rows without their values) is rewritten after 1/{@code REWRITE_DIVISOR} of the rows
+     * that it lists were deleted.
+     */
     private static final int REWRITE_DIVISOR = 3;
 
     private static final String HEADS = ".keys";
@@ -261,7 +267,10 @@ public final class SavedIndex {
         }
     }
 
-    /** Moves the closed saved index of a copy, from which no row was deleted, to the database {@code target}. */
+    /**
+     * Moves this saved index so that it belongs to the database file {@code target}. The index must be closed, and must
+     * be that of a database copy from which no row was deleted.
+     */
     public void moveTo(Path target) {
         try {
             if (exists()) {

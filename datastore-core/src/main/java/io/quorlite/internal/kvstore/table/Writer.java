@@ -154,7 +154,10 @@ public final class Writer implements ProcessCaches.Cache {
         saveDue = urgent || transactionBytes >= SAVE_DUE_BYTES;
     }
 
-    /** Makes the transaction {@linkplain #isSaveDue due} at the end of the open batch, however small it is. */
+    /**
+     * Marks the SQLite transaction as {@linkplain #isSaveDue due for a commit} after the open batch, however small the
+     * transaction is.
+     */
     public void saveSoon() {
         urgent = true;
     }

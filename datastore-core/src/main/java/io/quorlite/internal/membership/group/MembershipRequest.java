@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param argument depends on the verb; empty if the verb has none
  */
 public record MembershipRequest(Verb verb, long number, long memberId, String argument) {
-    private static final byte VERSION = 2; // 1 is a LeaseRequest
+    private static final byte VERSION = 2; // the first byte also identifies the request type: 1 is a LeaseRequest
     private static final int HEAD_BYTES = 18;
     private static final byte NOT_LEADING = 1;
     private static final byte IN_PROGRESS = 2;
@@ -36,7 +36,10 @@ public record MembershipRequest(Verb verb, long number, long memberId, String ar
         DEMOTE,
         /** Transfers leadership to the member, or to any voter for the id 0. The argument is the former leader's id. */
         TRANSFER,
-        /** Changes nothing. The argument names a {@code QuorumGuard.Action}, and the response has any reason against it. */
+        /**
+         * Changes nothing. The argument names a {@code QuorumGuard.Action}, and the response contains the reason why
+         * that action would cost the quorum, if there is one.
+         */
         CHECK
     }
 
@@ -105,7 +108,10 @@ public record MembershipRequest(Verb verb, long number, long memberId, String ar
                 .array();
     }
 
-    /** Returns the text after the outcome, which may be empty. */
+    /**
+     * Returns the reason text that follows the outcome byte in an encoded response, or an empty string if there is
+     * none.
+     */
     public static String reason(byte[] response) {
         return new String(response, 1, response.length - 1, StandardCharsets.UTF_8);
     }

@@ -92,7 +92,10 @@ public final class MembershipRequestHandler {
                         refusal.isEmpty() ? MemberOutcome.DONE : MemberOutcome.UNHEALTHY, refusal.orElse("")));
     }
 
-    /** Transfers leadership, unless an earlier attempt has. The reason of a failure is its kind and its message. */
+    /**
+     * Transfers leadership, unless an earlier attempt of this request has already done so. After a failure, the
+     * response's reason text is the error's kind followed by its message.
+     */
     private CompletableFuture<byte[]> transfer(MembershipRequest request) {
         long self = replication.status().memberId();
         boolean done =

@@ -31,7 +31,8 @@ final class QuorumCheck {
      * Polls {@code refusal} until it is empty, for up to {@link #TIMEOUT}, and completes with its last result. Counts only
      * responses received after the call, because an older response may be from a voter that has since stopped.
      *
-     * @param refusal receives the period within which a reachable voter has responded
+     * @param refusal returns why the action would cost the quorum, or empty if it would not. Its argument is the
+     *     maximum age of a voter's last response for that voter to count as reachable
      */
     CompletableFuture<Optional<String>> await(Function<Duration, Optional<String>> refusal) {
         long startNanos = nanoClock.getAsLong();
@@ -51,7 +52,7 @@ final class QuorumCheck {
                 .exceptionally(refused -> last.get());
     }
 
-    /** Polls again. Call it periodically. */
+    /** Repeats the pending quorum checks. Call it periodically. */
     void tick() {
         polls.tick();
     }

@@ -13,7 +13,10 @@ import java.util.TreeMap;
  * loses leadership again. Time is passed in. Not thread-safe.
  */
 public final class HandoverDamper {
-    /** How long a voter must be fit before the first transfer. An arbiter does not wait, unless the voter has yielded to it. */
+    /**
+     * How long a voter must be continuously fit to lead before leadership is first transferred to it. A leader that is
+     * an arbiter skips this wait, unless that voter has recently transferred leadership to the arbiter.
+     */
     static final long SETTLE_MILLIS = 10_000;
 
     static final long SETTLE_MILLIS_MAX = 600_000;
@@ -23,7 +26,10 @@ public final class HandoverDamper {
 
     static final long ARBITER_SETTLE_MILLIS_MAX = 30_000;
 
-    /** Transfers are forgotten after this multiple of the longest wait. */
+    /**
+     * Past leadership transfers to a voter stop lengthening its backoff after this multiple of the maximum backoff has
+     * passed since the last one.
+     */
     private static final int MEMORY_FACTOR = 3;
 
     private static final int DOUBLINGS_MAX = 10;
@@ -53,7 +59,10 @@ public final class HandoverDamper {
         }
     }
 
-    /** Returns the reports of all other voters, in which a voter is willing only if it has been fit for long enough. */
+    /**
+     * Returns copies of the other voters' reports, in which {@code willing} is true only for a voter that has been
+     * continuously fit to lead for its required waiting time.
+     */
     public List<Report> damp(Leader leader, List<Report> reports, long nowMillis) {
         long longest = leader.rank() == Rank.ARBITER ? ARBITER_SETTLE_MILLIS_MAX : SETTLE_MILLIS_MAX;
         transfers.values().removeIf(each -> nowMillis - each.lastMillis() > MEMORY_FACTOR * longest);

@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 
 /** Decides whether a leader gives up its leadership, and to which voter. Pure. */
 public final class HandoverPlanner {
-    /** A stalled leader cannot send its successor any more entries, and only the most up-to-date voter is sure to win the election. */
+    /**
+     * The order in which a stalled leader chooses its successor: by log length first. A stalled leader cannot send its
+     * successor any more entries, and only the most up-to-date voter is sure to win the election.
+     */
     private static final Comparator<Report> LONGEST_LOG = Comparator.comparingLong(Report::lastIndex)
             .thenComparing(Report::willing)
             .thenComparing(Report::rank);
@@ -60,7 +63,8 @@ public final class HandoverPlanner {
     }
 
     /**
-     * Returns the voter that takes over, or empty if the leader stays. The successor is always prompt.
+     * Returns the voter that takes over, or empty if the leader stays. The successor is always a prompt voter: one
+     * whose recent log writes and applies all finished quickly.
      *
      * <ul>
      *   <li>A stalled leader chooses the most up-to-date voter, provided that the prompt voters form a quorum without the leader. Otherwise the

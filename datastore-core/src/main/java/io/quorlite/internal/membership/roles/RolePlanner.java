@@ -93,8 +93,9 @@ public final class RolePlanner {
     }
 
     /**
-     * Returns the members with the pins that the leader preference implies. Every arbiter is pinned to the voter role, and so is one member of
-     * the leader domain, preferably a current voter. A role that an operator has assigned takes precedence.
+     * Returns the members, with the voter role pinned (treated as assigned by an operator) for those that the leader
+     * preference needs as voters. Every arbiter is pinned to the voter role, and so is one member of the leader domain,
+     * preferably a current voter. A role that an operator has assigned takes precedence.
      */
     public static List<RoleMember> withPreference(List<RoleMember> members, LongFunction<Rank> rankOf) {
         RoleMember preferred = members.stream()

@@ -74,7 +74,8 @@ public final class DirectAppends {
     boolean tryAppend(Task task) {
         try {
             WriteLock lock = (WriteLock) LOCK.get(node);
-            // A caller that holds the lock is a callback in the middle of a state change.
+            // If this thread already holds the lock, it is in a callback in the middle of a SOFAJRaft state change, so
+            // the proposal must be queued.
             if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
                 return false;
             }

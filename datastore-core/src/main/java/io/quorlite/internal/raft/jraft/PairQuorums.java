@@ -53,9 +53,9 @@ public final class PairQuorums {
     }
 
     /**
-     * Returns the member IDs of the partners. The list is empty unless this member is the leader of {@code term}, has
-     * committed an entry of that term, and its newest configuration is committed, not joint, and has two or three
-     * voters.
+     * Returns the member IDs of the partners: the voters that each form a quorum together with this leader. The list is
+     * empty unless this member is the leader of {@code term}, has committed an entry of that term, and its newest
+     * configuration is committed, not joint, and has two or three voters.
      */
     public List<Long> partners(long term) {
         lock.lock();
@@ -90,8 +90,8 @@ public final class PairQuorums {
     }
 
     /**
-     * Returns the commit index if the member is a partner, and otherwise nothing. The result is a read index only for
-     * reads that arrived before that member was last known to be in {@code term}.
+     * Returns the commit index if the given member and this leader form a quorum, and otherwise an empty result. The
+     * result is a read index only for reads that arrived before that member was last known to be in {@code term}.
      */
     public OptionalLong readIndexWith(long memberId, long term) {
         lock.lock();

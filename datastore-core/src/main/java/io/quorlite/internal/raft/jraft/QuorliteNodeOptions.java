@@ -42,8 +42,8 @@ public final class QuorliteNodeOptions extends NodeOptions {
     /**
      * Sets the source of the node's current term.
      *
-     * @param term supplies the newest stored term, which the node stores before it follows that term's leader, or the
-     *     next term if the node has resigned; must not block
+     * @param term supplies the newest stored term, or that term plus one if the node has resigned its leadership. The
+     *     node stores a term before it follows that term's leader. Must not block
      */
     public void setNewestTerm(LongSupplier term) {
         newestTerm = term;

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Several members in one process can share this pool, so the event loop is chosen by the calling thread. A
  * transport's event loop uses itself. A thread that SOFAJRaft created while starting a member uses the event loop of
- * that member's transport. Any other thread that appends entries names the loop for that time ({@link DirectAppends}),
- * so that replication never runs on a client's event loop.
+ * that member's transport. Any other thread that appends entries specifies the event loop for the duration of its
+ * append ({@link DirectAppends}), so that replication never runs on a client's event loop.
  */
 final class ReplicatorWakeUps extends ThreadPoolExecutor {
     /**
@@ -64,7 +64,10 @@ final class ReplicatorWakeUps extends ThreadPoolExecutor {
         }
     }
 
-    /** Sends the notifications of the calling thread's appends to {@code loop}, until {@link #endAppend}. */
+    /**
+     * Makes {@code loop} run the tasks that notify replicators of the entries that the calling thread appends, until
+     * {@link #endAppend}.
+     */
     static void beginAppend(@Nullable EventExecutor loop) {
         APPENDERS_LOOP.set(loop);
     }

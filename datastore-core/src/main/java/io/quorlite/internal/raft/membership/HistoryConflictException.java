@@ -2,7 +2,10 @@ package io.quorlite.internal.raft.membership;
 
 import java.io.IOException;
 
-/** Signals that another member knows this member with a data directory other than its current one. */
+/**
+ * Signals that another member has recorded a different data directory for this member than its current one, for example
+ * because this member's volume was replaced.
+ */
 public final class HistoryConflictException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The incarnation IDs that this member knows. An <em>incarnation ID</em> is a random number that identifies one
- * member's Raft directory, so a member that loses its volume returns with another. That member has forgotten its votes
- * and the entries that it acknowledged, and must not count toward any quorum.
+ * member's Raft directory, so a member that loses its volume returns with a different ID. That member has forgotten its
+ * votes and the entries that it acknowledged, and must not count toward any quorum.
  *
  * <p>Members exchange all IDs that they know in the handshake, and again whenever they learn one. Two members that
  * disagree about any member do not connect. This also separates two histories of one cluster, because their quorums
@@ -87,7 +87,7 @@ public final class Incarnations implements Admission {
                 exchange(memberId); // an ID may have been learned during the handshake
             }
         });
-        membership.onChange(this::exchangeWithAll); // the IDs of members that were unknown until now are needed
+        membership.onChange(this::exchangeWithAll); // to learn the incarnation IDs of newly added members
         learned();
     }
 
@@ -121,7 +121,8 @@ public final class Incarnations implements Admission {
         if (registry.find(memberId) != null) {
             conflicts.put(memberId, conflict);
         }
-        // Only the member at the known address is believed, and only if its own directory is not in doubt.
+        // Stop this member over a peer's claim only if this member dialed the peer at its known address, and the two
+        // agree on the peer's own incarnation ID.
         if (dialed && disputed.contains(selfId) && !disputed.contains(memberId)) {
             failures.fatal(new HistoryConflictException("member " + name(selfId)
                     + " has already been bootstrapped with another data directory, according to " + peer

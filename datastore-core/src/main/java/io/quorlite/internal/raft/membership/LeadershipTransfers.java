@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Transfers leadership. A transfer completes when another member is known to be the leader. Thread-safe. */
 public final class LeadershipTransfers {
-    /** How long the leader preference leaves a transfer in effect. */
+    /**
+     * How long after this member has transferred leadership the new leader refrains from automatically transferring it
+     * to a higher-ranked voter, if this member outranks that leader. An arbiter does not refrain.
+     */
     private static final Duration YIELD = Duration.ofMinutes(10);
 
     /** A transfer that this member started as the leader of {@code term}. */

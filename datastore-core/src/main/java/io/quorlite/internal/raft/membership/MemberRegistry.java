@@ -255,7 +255,7 @@ public final class MemberRegistry {
         return found == null ? null : moves.applied(found.member());
     }
 
-    /** Durably gives members of a stopped member's cluster new addresses, by member ID; see {@link AddressMoves}. */
+    /** Durably records new peer addresses, by member ID, while this member is stopped; see {@link AddressMoves}. */
     public synchronized void move(Map<Long, PeerAddress> addresses) throws IOException {
         known.forEach((id, each) -> {
             PeerAddress address = addresses.get(id);

@@ -16,8 +16,9 @@ final class ChunkWindow {
     private static final long CHUNK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * The time per chunk of the maximum size above which chunks are requested one at a time. A full window then arrives
-     * well within a request's timeout, which a sender of release 0.3 does not extend while responses are arriving.
+     * If a chunk of the maximum size takes longer than this, chunks are requested one at a time. All chunks in flight
+     * therefore arrive well within a request's timeout, which a sender of release 0.3 does not extend while responses
+     * are arriving.
      */
     private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 

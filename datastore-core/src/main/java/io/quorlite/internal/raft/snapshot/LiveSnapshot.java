@@ -17,7 +17,7 @@ public interface LiveSnapshot extends SnapshotBytes, Closeable {
     /** Returns the size of the database's WAL, as a multiple of the size at which a copy should replace this snapshot. */
     double walShare();
 
-    /** Lets the database continue. Later reads fail. */
+    /** Releases the snapshot, so that the database can checkpoint its WAL again. Later reads fail. */
     @Override
     void close() throws IOException;
 }

@@ -22,7 +22,10 @@ final class OfferedSnapshot implements SnapshotBytes {
     final Set<Long> users = new HashSet<>();
     long usedNanos = System.nanoTime();
 
-    /** The description for the receivers, or null while the snapshot is being created. */
+    /**
+     * The snapshot's description that is sent to the members that download it, or null while the snapshot is being
+     * created.
+     */
     SnapshotMessages.@Nullable Opened opened;
 
     /** The source of the bytes, or null if they are in {@link #file}. */

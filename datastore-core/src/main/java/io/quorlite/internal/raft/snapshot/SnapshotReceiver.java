@@ -50,7 +50,7 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
     private @Nullable PendingRequest waiting; // all guarded by this
     private @Nullable SnapshotDownload download;
     private @Nullable Received ready;
-    private boolean readyVerified; // whether this member has verified and unpacked ready
+    private boolean readyVerified; // whether this member has verified and unpacked the snapshot in the field ready
     private long suspect; // the member whose last snapshot was rejected, or 0
     private boolean installing; // includes the verification
     private @Nullable Thread verifying;
@@ -129,8 +129,8 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
                 // start before assigning the field, so that the next request retries if no thread can be created
                 begun.start();
                 download = begun;
-                suspect =
-                        0; // only one attempt, because a sender without space for a copy can still send a live snapshot
+                suspect = 0; // request a verified copy only once: a sender without space for it can still send a live
+                // snapshot
                 return;
             }
             Received received = ready;
@@ -155,7 +155,10 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
                         && (next.localDatabaseSuffices() || !readyVerified));
     }
 
-    /** Returns false for a {@link LocalInstall}, which verifies the parts that it uses and survives a failure. */
+    /**
+     * Returns whether this member must verify the downloaded snapshot before installing it. Always false for a
+     * {@link LocalInstall}, which itself verifies the parts that it uses, and whose failure does not stop the member.
+     */
     private boolean needsVerification(Received received, PendingRequest next) {
         return !received.senderVerified()
                 && !readyVerified

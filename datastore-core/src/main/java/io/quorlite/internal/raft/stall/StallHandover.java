@@ -33,7 +33,9 @@ public final class StallHandover {
     private static final Logger LOG = LoggerFactory.getLogger(StallHandover.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The time for entries in transit to arrive, after which the voters' logs no longer change. */
+    /**
+     * The time allowed for this leader's last entries to reach the voters. After it, the voters' logs no longer change.
+     */
     private static final long SETTLE_MILLIS = 100;
 
     private final StallMonitor monitor;
@@ -69,7 +71,10 @@ public final class StallHandover {
         this.thread = thread;
     }
 
-    /** Returns whether this member's recent log writes and applies all finished quickly, and it is not fenced. */
+    /**
+     * Returns whether this member's recent log writes and applies all finished quickly, and it is not rejecting Raft
+     * requests (fenced) after giving up leadership because of a stall.
+     */
     public boolean isPrompt() {
         return monitor.isPrompt() && !fenced;
     }

@@ -29,7 +29,10 @@ public final class StallMonitor {
     /** The age at which an apply or a commit is a stall. Requests have timed out by then. */
     private static final long APPLY_MILLIS = 5_000;
 
-    /** The duration from which an operation shows that this member would be no better as the leader. */
+    /**
+     * The duration from which a log write or apply counts as slow. A slow member would be no better as the leader than
+     * a stalled one.
+     */
     private static final long SLOW_MILLIS = 1_000;
 
     /** How long after a slow operation this member is not offered as a leader. */
@@ -126,7 +129,7 @@ public final class StallMonitor {
         return prompt;
     }
 
-    /** Returns whether a write to the Raft directory is in progress, however young. */
+    /** Returns whether a write to the Raft directory is in progress, even if it has only just begun. */
     boolean isWriting() {
         return operations.log().running() != 0 || operations.votes().running() != 0 || probes.running() != 0;
     }

@@ -26,7 +26,10 @@ public record VoterConditions(PeerTransport transport, Membership membership) {
         transport.handle(PeerKinds.CONDITION, (from, request, reply) -> reply.send(encode(own.get())));
     }
 
-    /** Returns the reports of the other voters. Never fails: a voter that does not respond, or runs release 0.3, is not prompt. */
+    /**
+     * Returns the reports of the other voters. Never fails: a voter that does not respond, or runs release 0.3, gets a
+     * report whose {@code prompt} is false, so that it is not chosen as the successor.
+     */
     public CompletableFuture<List<Report>> query(Duration timeout) {
         List<CompletableFuture<Report>> reports = membership.newestVoters().stream()
                 .flatMap(List::stream)

@@ -101,7 +101,8 @@ final class DialingHandshake extends ByteToMessageDecoder {
 
     private void establish(ChannelHandlerContext ctx, boolean extended, byte[] incarnations) {
         if (extended) {
-            // Send them even after a conflict, so that the peer finds and reports the same conflict.
+            // Send this member's incarnation IDs even if they conflict with the peer's, so that the peer finds and
+            // reports the same conflict.
             ctx.writeAndFlush(Hello.writeBlock(ctx.alloc().ioBuffer(), admission.incarnations()));
             String conflict = admission.conflict(toMemberId, incarnations, true);
             if (conflict != null) {

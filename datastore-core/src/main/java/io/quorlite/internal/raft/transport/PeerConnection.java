@@ -311,7 +311,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
         super.channelReadComplete(ctx);
         if (queue.isBacklogged()) {
-            queue.drain(); // a response may have opened the window
+            queue.drain(); // a response may have freed space in the send window
         }
     }
 

@@ -236,7 +236,8 @@ public class PeerTransport implements AutoCloseable {
         if (silentMillis < config.silenceTimeoutMillis() * 3L / 4) {
             return dialed;
         }
-        // The connection is about to time out, and would take the request with it.
+        // The outbound connection is about to time out, which would fail the request, so prefer a responsive inbound
+        // connection.
         PeerConnection accepted = responsiveInbound(memberId);
         return accepted != null && accepted.silentMillis() < silentMillis / 2 ? accepted : dialed;
     }

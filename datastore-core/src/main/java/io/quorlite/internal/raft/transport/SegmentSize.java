@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether to dial a peer with small TCP segments. On a path whose MTU is too small and that drops ICMP, a
- * connection works until it carries its first large packet, and then hangs. The limit is announced in the SYN, so it
- * applies in both directions. Not thread-safe.
+ * connection works until it carries its first large packet, and then hangs. The maximum segment size is announced in
+ * the SYN, so it applies in both directions. Not thread-safe.
  */
 final class SegmentSize {
     /** A segment size that fits through common tunnels, and within IPv6's minimum MTU. */
@@ -16,7 +16,10 @@ final class SegmentSize {
     /** Linux's {@code TCP_MAXSEG}, which only the epoll transport can set. */
     static final ChannelOption<Integer> OPTION = new IntegerUnixChannelOption("TCP_MAXSEG", 6, 2);
 
-    /** The duration of a handshake from which the peer evidently did not respond to small packets either. */
+    /**
+     * If a handshake with small TCP segments takes longer than this, the segment size was evidently not the cause of
+     * the earlier timeout.
+     */
     private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final boolean supported;

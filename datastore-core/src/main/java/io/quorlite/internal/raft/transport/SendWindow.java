@@ -97,7 +97,8 @@ final class SendWindow {
         long nanos = Math.max(1, nowNanos - marker.sentNanos());
         roundTrip(nanos);
         if (nanos > emptyLinkNanos + QUEUE_NANOS && bytes == BYTES_MIN && marker.inTransit() < BYTES_INITIAL) {
-            emptyLinkNanos = nanos; // so few bytes are no queue: the path has become longer
+            emptyLinkNanos =
+                    nanos; // so few bytes cannot cause this delay, so the link's base round-trip time has grown
         }
         long allowedNanos = emptyLinkNanos + QUEUE_NANOS;
         long fitting = (long) ((double) marker.inTransit() * allowedNanos / nanos);

@@ -25,7 +25,10 @@ public interface ReadBarrier {
      */
     default void awaitWritable() throws SqlFailure {}
 
-    /** The part of a barrier that remains after {@link #begin}. */
+    /**
+     * The second half of a read barrier that {@link #begin} has started: the wait for a quorum to confirm the
+     * leadership.
+     */
     @FunctionalInterface
     interface Confirmation {
         Confirmation NOT_NEEDED = () -> true;

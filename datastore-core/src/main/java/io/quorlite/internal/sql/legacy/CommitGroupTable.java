@@ -44,7 +44,10 @@ public final class CommitGroupTable {
         return SqliteDatabase.queryLong(connection, "PRAGMA main.schema_version") == 0;
     }
 
-    /** Returns the position of a database whose header has none: the table's content, or the start if the database is blank. */
+    /**
+     * Reads the log position from this table, for a database that does not store it in the file header. Returns the
+     * start position if the database has never had a schema.
+     */
     public static CommitGroupPosition read(Connection connection) throws SQLException {
         if (isBlank(connection)) {
             return CommitGroupPosition.START;

@@ -86,7 +86,10 @@ public final class DatabaseHeader {
         return ByteBuffer.wrap(header).getInt(SCHEMA_COOKIE_AT);
     }
 
-    /** Adapts the header of another file, so that connections to the database that it replaces stay in WAL mode and reload the schema. */
+    /**
+     * Modifies the header of a file that is about to replace a database, so that the database's open connections stay
+     * in WAL mode and reload the schema.
+     */
     static void adapt(byte[] header, int replacedCookie) {
         header[WRITE_VERSION_AT] = WAL_VERSION;
         header[READ_VERSION_AT] = WAL_VERSION;

@@ -17,7 +17,10 @@ import java.util.Arrays;
  * The previous content of a page beyond the old end of the database is all zeros.
  */
 final class PageDelta {
-    /** The unit in which pages are compared. A range ends at the first equal unit, which is longer than the header of a new range. */
+    /**
+     * The number of bytes that are compared at a time. A changed range ends at the first unchanged unit, because
+     * including that unit would take more bytes than the header of a new range.
+     */
     private static final int UNIT_BYTES = Long.BYTES;
 
     private static final int PAGE_HEADER_BYTES = 10;

@@ -182,8 +182,8 @@ public final class PageStore implements Closeable {
     public void hideSqliteCommits() throws IOException {
         WalState state = control();
         if (state.frames() == index.backfilled()) {
-            // SQLite would restart a fully checkpointed WAL with a valid salt. A frame that changes nothing prevents
-            // that.
+            // SQLite would restart a fully checkpointed WAL with a valid salt, so crash recovery would accept the
+            // hidden commit. Append a frame that changes nothing to prevent the restart.
             Version current = version(state);
             publish(new WalWriter(wal, index, state).commit(1, firstPage(current), current.pageCount()), () -> {});
         } else if (committed == null) {

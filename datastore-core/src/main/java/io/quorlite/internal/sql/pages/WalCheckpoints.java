@@ -145,7 +145,7 @@ public final class WalCheckpoints implements AutoCloseable {
 
     /**
      * Copies the WAL into the database file and empties it, unless readers, a running copy or a full disk prevent that.
-     * Returns whether readers did.
+     * Returns true if readers prevented it.
      */
     public boolean checkpoint() throws IOException, SQLException {
         AtomicBoolean blocked = new AtomicBoolean();

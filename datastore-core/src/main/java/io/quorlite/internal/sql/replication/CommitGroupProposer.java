@@ -22,7 +22,8 @@ public final class CommitGroupProposer implements CommitGroupLog {
     private final Proposer proposer;
     private final Executor threads;
     private final ScheduledExecutorService timer;
-    private final AtomicInteger transferring = new AtomicInteger(); // the first proposals that have not timed out
+    private final AtomicInteger transferring =
+            new AtomicInteger(); // the number of proposals in flight, excluding retries after an unknown outcome
 
     /**
      * Creates a proposer for all SQL databases of a member.

@@ -167,7 +167,9 @@ public final class SqlLogDispatcher implements AutoCloseable {
         return databases.persist();
     }
 
-    /** Checkpoints the WALs that readers have released, or that take space on a nearly full disk. */
+    /**
+     * Retries the WAL checkpoints that readers have blocked, and checkpoints WALs early if the disk is nearly full.
+     */
     public void retryCheckpoints() {
         databases.retryCheckpoints();
     }

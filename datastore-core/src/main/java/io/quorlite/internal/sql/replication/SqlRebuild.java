@@ -55,7 +55,7 @@ public final class SqlRebuild implements AutoCloseable {
     private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicLong done = new AtomicLong();
     private volatile boolean closed;
-    // this and obstacle are used only by the running attempt
+    // this field and the next are used only by the running repair attempt
     private long handedOverNanos = System.nanoTime() - HANDOVER_NANOS;
     private String obstacle = ""; // the last reason logged
 

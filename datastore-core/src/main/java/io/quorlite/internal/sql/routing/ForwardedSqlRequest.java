@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never shared, and instances are never compared
 public record ForwardedSqlRequest(long memberId, byte[] message) {
-    private static final byte VERSION = 4; // 1 is a LeaseRequest, 2 a MembershipRequest, 3 a HashRequest
+    private static final byte VERSION =
+            4; // the first byte also identifies the request type: 1 is a LeaseRequest, 2 a MembershipRequest, 3 a
+    // HashRequest
     private static final int HEAD_BYTES = 1 + Long.BYTES;
 
     byte[] encode() {

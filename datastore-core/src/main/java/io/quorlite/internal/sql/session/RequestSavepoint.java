@@ -20,7 +20,8 @@ final class RequestSavepoint {
     /** Creates the savepoint before the request's statements run. */
     void begin(List<SqlText> texts) throws SqlFailure {
         balanced = Savepoints.areBalanced(texts);
-        // The savepoint of an unbalanced request is not released, so a later request must not roll back to it.
+        // If the request does not release exactly the savepoints that it creates, this savepoint is not released. It
+        // then gets a unique name, so that a later request cannot roll back to it.
         name = balanced ? NAME : NAME + "_" + ++unbalancedRequests;
         run("SAVEPOINT ");
     }

@@ -105,7 +105,10 @@ final class SessionReads {
         }
     }
 
-    /** Passes the snapshot to its open cursors, if it has any. The last cursor to close returns the connection to the pool. */
+    /**
+     * Hands the transaction's read connection over to the cursors that are still open on it, if there are any. The last
+     * cursor to close returns the connection to the pool.
+     */
     void keepCursors() {
         ReadConnection<SqlReader> taken = snapshot;
         unread.removeIf(UnreadRows::isClosed);
@@ -181,7 +184,8 @@ final class SessionReads {
     @Nullable List<SqlResult> queryAutoCommit(
             TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets, boolean readOnly)
             throws SqlFailure {
-        if (parameterSets.size() != 1) { // a batch is recorded in the transcript, so it cannot be repeated
+        if (parameterSets.size()
+                != 1) { // wait first: a batch is recorded in the transcript, so it cannot be rerun after a stale read
             waits.run(barrier::await);
             return queryLatest(only, sql, parameterSets, readOnly);
         }

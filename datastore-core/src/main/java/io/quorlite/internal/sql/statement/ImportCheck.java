@@ -43,7 +43,10 @@ public final class ImportCheck {
     private static final int ENCODING_AT = 56;
     private static final int INCREMENTAL_AT = 64;
 
-    /** The write and read versions of a file that is not in WAL mode. SQLite would create side files to read any other. */
+    /**
+     * The header's write and read version bytes in a file that is not in WAL mode. To read a file in WAL mode, SQLite
+     * would create {@code -wal} and {@code -shm} files.
+     */
     private static final short ROLLBACK_JOURNAL_VERSIONS = 0x0101;
 
     private static final int UTF_8 = 1;
@@ -184,7 +187,8 @@ public final class ImportCheck {
                 }
             }
         } catch (SQLException e) {
-            // Without the index's function, no client can change the indexed values either.
+            // Tolerate an index on an unknown function: without that function, no client can change the indexed values
+            // either.
             if (!SqliteError.of(e).message().startsWith("unknown function")) {
                 throw e;
             }

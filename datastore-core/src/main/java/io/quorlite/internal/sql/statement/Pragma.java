@@ -216,9 +216,10 @@ record Pragma(String name, @Nullable String argument) {
     }
 
     /**
-     * Returns a query that replaces this ignored assignment, or null if SQLite returns no row for the assignment. A mode
-     * is reported as it is. A number is echoed, because the actual value may differ between the read and write
-     * connections, which would make a transaction that writes later fail with a conflict.
+     * Returns a query that replaces this ignored assignment, or null if SQLite returns no row for the assignment. For
+     * {@code journal_mode} and {@code locking_mode}, the query returns the actual mode. For a numeric setting, it
+     * returns the assigned number, because the actual value may differ between the read and write connections, which
+     * would make a transaction that writes later fail with a conflict.
      */
     @Nullable String resultQuery() {
         if (name.equals("journal_mode") || name.equals("locking_mode")) {
@@ -238,7 +239,7 @@ record Pragma(String name, @Nullable String argument) {
         return wanted.equals(is) || is.equals(NUMBERS.get(wanted));
     }
 
-    /** Returns the argument as a boolean, or null if it is none. */
+    /** Returns the argument as a boolean, or null if the argument is not a boolean. */
     @Nullable Boolean flag() {
         return switch (String.valueOf(argument).toLowerCase(Locale.ROOT)) {
             case "1", "on", "true", "yes" -> true;

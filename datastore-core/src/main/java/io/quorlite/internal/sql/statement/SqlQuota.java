@@ -6,9 +6,10 @@ import io.quorlite.internal.sql.common.WriteRejection;
 import java.util.Collection;
 
 /**
- * A limit on the total size of a member's SQL database files. Only the leader enforces it on clients' writes;
- * committed entries are always applied. Every member enforces it on the readers that keep a WAL from being emptied. SQLite reuses free pages, so deleting rows immediately frees space within the
- * same database. Thread-safe.
+ * A limit on the total size of a member's SQL database files. Only the leader enforces it on clients' writes; committed
+ * entries are always applied. Every member aborts readers that keep a WAL from being emptied, if that WAL makes the
+ * member exceed the quota. SQLite reuses free pages, so deleting rows immediately frees space within the same database.
+ * Thread-safe.
  */
 public final class SqlQuota {
     private static final long TEMP_BYTES_MIN = 16 << 20;

@@ -275,7 +275,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         } catch (SQLException e) {
             state = ChangeCounter.UNKNOWN;
             begun &= !SqliteError.of(e).isMachineSpecific()
-                    || isInTransaction(); // such an error may end the transaction
+                    || isInTransaction(); // a machine-specific error, such as an I/O error, may end the transaction
             throw failure(SqliteError.of(e));
         } finally {
             setRunning(false);

@@ -34,7 +34,10 @@ public final class SqlReaders implements AutoCloseable {
     private static final int MAX = 64;
     private static final int LARGE_MAX = MAX / 2;
     private static final long WAIT_SECONDS_MAX = 10;
-    /** The age from which a read transaction is aborted if the WAL is above a hard limit. Younger ones are awaited. */
+    /**
+     * The age from which a read transaction is aborted if the WAL is above a hard limit. Younger read transactions are
+     * allowed to finish.
+     */
     private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -233,7 +236,8 @@ public final class SqlReaders implements AutoCloseable {
         } finally {
             if (surplus && ofTransaction) {
                 synchronized (idle) {
-                    heldByTransactions.remove(connection); // only now, because close() waits for this connection
+                    heldByTransactions.remove(
+                            connection); // only after closing the connection, because the pool's close() waits for it
                 }
             }
             (ofTransaction ? TRANSACTIONS : free).release();

@@ -254,7 +254,10 @@ public final class SqlWriter implements AutoCloseable {
         release();
     }
 
-    /** Invalidates everything cached about the schema, now and again if the open transaction is rolled back. */
+    /**
+     * Invalidates everything cached about the schema. The caches are invalidated a second time if the open transaction
+     * is rolled back.
+     */
     public void schemaChanged() {
         schemaChanges = true;
         deferredKeys = null;
@@ -268,7 +271,7 @@ public final class SqlWriter implements AutoCloseable {
     public void run(String sql, List<SqlValue> parameters, RowSink sink) throws SQLException {
         Pragma pragma = Pragma.of(sql);
         if (pragma != null && pragma.name().equals("incremental_vacuum")) {
-            execute(connection, sql); // run as a query, it would free only one page for each row fetched
+            execute(connection, sql); // if run as a query, this pragma would free only one page for each row fetched
         } else {
             statements.run(sql, parameters, sink);
         }

@@ -134,7 +134,10 @@ final class StatementClassifier {
         }
     }
 
-    /** Adds the alternatives to the syntax error for libSQL's {@code ALTER TABLE t ALTER COLUMN c TO definition}. Returns other errors unchanged. */
+    /**
+     * Adds advice on what to use instead to the syntax error that SQLite reports for libSQL's {@code ALTER TABLE t
+     * ALTER COLUMN c TO definition}. Returns other errors unchanged.
+     */
     private static SqlFailure explained(String sql, SqliteError error) {
         List<String> words = SqlTokens.first(sql, ALTER_COLUMN_TOKENS_MAX).stream()
                 .map(word -> word.toUpperCase(Locale.ROOT))
@@ -175,7 +178,7 @@ final class StatementClassifier {
     }
 
     private StatementTraits classified(String sql, Pragma pragma) throws SqlFailure, SQLException {
-        if (pragma.name().equals("wal_checkpoint")) { // each member checkpoints by itself
+        if (pragma.name().equals("wal_checkpoint")) { // ignored: each member checkpoints its WAL automatically
             return StatementTraits.of(Role.QUERY, "SELECT 0 AS busy, 0 AS log, 0 AS checkpointed");
         }
         if (DatabaseForeignKeys.includes(pragma)) {
@@ -266,7 +269,8 @@ final class StatementClassifier {
         addIf(effects, Effect.WRITES_VIRTUAL_TABLE, WritingQueries.optimizesIndex(program));
         addIf(effects, Effect.EDITS_STATISTICS, writes && mayEditStatistics(sql, program));
         if (!writes && !effects.isEmpty()) {
-            if (!SqlText.namesOptimize(sql)) { // a follower would not forward the query
+            if (!SqlText.namesOptimize(
+                    sql)) { // a follower would not see that the query writes, and would not forward it to the leader
                 throw SqlFailure.refused("the query writes to the database through a view that uses optimize() or"
                         + " pragma_optimize, which is not supported; run the view's SELECT directly");
             }

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #add}.
  */
 final class ApplyQueue implements AutoCloseable {
-    /** The maximum size of the queued tasks. Beyond it, {@link #add} blocks the Raft apply thread. A task does not hold its log entry, so this takes 65,536 entries. */
+    /**
+     * The maximum size of the queued tasks, in bytes. Beyond it, {@link #add} blocks the Raft apply thread. A task does
+     * not hold its log entry, so the queue has capacity for the tasks of 65,536 entries.
+     */
     private static final long WAITING_BYTES_MAX = 8L << 20;
 
     private record Task(long index, long bytes, Runnable run) {}

@@ -295,9 +295,9 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Waits until this database has no part of a commit group from the log up to {@code index} that it has not applied.
-     * A snapshot for that index must include such a group, because its receiver does not get the group's earlier
-     * entries.
+     * Waits until this database has applied or discarded every multi-entry commit group whose first log entry is at or
+     * before {@code index}. A snapshot for that index must include such a group, because its receiver does not get the
+     * group's earlier entries.
      */
     public void awaitWholeGroups(long index) throws SqlFailure {
         for (long reached = queue.appliedIndex(); staged.firstIndex() <= index; reached = queue.appliedIndex()) {

@@ -443,7 +443,10 @@ public final class SqlDatabases implements AutoCloseable {
         return durable;
     }
 
-    /** Checkpoints the WALs that no commit would checkpoint. Should be called every second, from any thread. */
+    /**
+     * Queues a WAL checkpoint for each database that needs one without a further commit, because its last checkpoint
+     * was blocked or disk space is low. Should be called every second, from any thread.
+     */
     public void retryCheckpoints() {
         databases.values().forEach(SqlDatabase::retryCheckpoint);
     }

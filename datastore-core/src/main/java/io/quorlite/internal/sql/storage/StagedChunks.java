@@ -59,7 +59,11 @@ final class StagedChunks {
         this.diskFull = diskFull;
     }
 
-    /** Stores a chunk that is not the last of its group. Ignores a duplicate, and a chunk whose predecessors are missing. An abandonment deletes its group. */
+    /**
+     * Stores a chunk that is not the last of its group. Ignores a duplicate, and a chunk whose predecessors are
+     * missing. If {@code chunk} is an abandonment (the leader's notice that the group will never be completed), deletes
+     * the group's stored chunks instead.
+     */
     synchronized void add(PageChunk chunk, long index, long term) {
         Staged group = groups.get(chunk.group());
         if (chunk.isAbandonment()) {
@@ -114,7 +118,10 @@ final class StagedChunks {
         ended(last.sequence());
     }
 
-    /** Notes that the commit groups up to {@code sequence} are decided. */
+    /**
+     * Notes that the log has completed the commit groups up to {@code sequence}, and deletes the chunks of incomplete
+     * groups with those sequence numbers.
+     */
     synchronized void ended(long sequence) {
         endedSequence = Math.max(endedSequence, sequence);
         removeIf(group -> !group.complete && group.sequence <= sequence);

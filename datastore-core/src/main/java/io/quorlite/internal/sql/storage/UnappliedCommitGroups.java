@@ -115,7 +115,7 @@ final class UnappliedCommitGroups implements AutoCloseable {
     /** Removes the oldest commit group after it has been applied. */
     synchronized void removeApplied() {
         if (discardedIndex != 0) {
-            return; // that group was discarded while it was being applied, so the oldest one is a later group
+            return; // the applied group was discarded meanwhile, so the oldest buffered group is a later one
         }
         Entry done = groups.poll();
         bytes -= done == null ? 0 : done.bytes();

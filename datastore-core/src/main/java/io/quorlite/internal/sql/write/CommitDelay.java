@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides whether a commit group stays open for writers that are about to return, although no writer is queued for the
- * write lock.
+ * Decides whether a commit group stays open for clients that are expected to write again soon, although no writer is
+ * queued for the write lock.
  *
  * <p>A database replicates one group at a time. A fixed set of busy clients, such as a saturated connection pool, would
  * split into several groups that take turns, and each transaction would wait for all of them. With the delay, these
@@ -21,10 +21,17 @@ final class CommitDelay {
     /** The longest delay, counted from the moment when the previous group was applied. */
     static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The credit that a miss costs. A hit earns 1, so the delay stays in use if over two thirds of the delays are hits. */
+    /**
+     * The amount subtracted from {@code credit} for a miss: a delay after which expected writers were missing or
+     * further writers were queued. Any other delay (a hit) adds 1, so delaying stays in use if over two thirds of the
+     * delays are hits.
+     */
     private static final int MISS_COST = 2;
 
-    /** The credit after a suspension. It allows for the first groups, in which not all writers are known yet. */
+    /**
+     * The value of {@code credit} at the start, and after delaying was suspended. It tolerates a few useless delays in
+     * the first commit groups, in which not all writers are known yet.
+     */
     private static final int TRIAL_CREDIT = 3 * MISS_COST;
 
     private static final int CREDIT_MAX = 16;
@@ -62,7 +69,7 @@ final class CommitDelay {
         return holds;
     }
 
-    /** Records that a writer's call has ended, which shows that the writers are still returning. */
+    /** Records that a writer's call has ended, which shows that the expected writers are still active. */
     void callEnded() {
         activeNanos = nanoClock.getAsLong();
     }

@@ -46,7 +46,10 @@ final class DropGuard {
     private static final int TOKENS_MAX = 8; // ALTER TABLE main.t RENAME TO u
     private static final Set<String> HARMLESS_VERBS = Set.of("DROP", "RELEASE", "ROLLBACK");
 
-    /** Lists the foreign keys with an action that refer to a table: the child table, and the condition that a row uses the key. */
+    /**
+     * The query for the foreign keys that refer to a given table and have an {@code ON DELETE} action. For each key it
+     * returns the child table, and an SQL condition that selects the child rows whose key columns are all non-null.
+     */
     private static final String CHILDREN = """
             SELECT t.name, group_concat('"' || replace(k."from", '"', '""') || '" NOT NULL', ' AND ')
             FROM %1$s.sqlite_schema t, pragma_foreign_key_list(t.name, '%1$s') k
@@ -128,7 +131,10 @@ final class DropGuard {
         drops.clear();
     }
 
-    /** Adds the remedy to the error of a {@code DROP TABLE} that violates a foreign key. Returns other errors unchanged. */
+    /**
+     * Appends advice for the user to the error of a {@code DROP TABLE} that violates a foreign key. Returns other
+     * errors unchanged.
+     */
     SqlFailure explain(StatementTraits traits, SqlFailure failure) {
         return failure.getMessage().startsWith("FOREIGN KEY") && dropsTable(SqlTokens.first(traits.sql(), TOKENS_MAX))
                 ? SqlFailure.ofStatement(failure.code(), failure.getMessage() + ". " + advice())

@@ -29,7 +29,10 @@ final class ForeignKeySwitch {
 
     private static final String VIOLATION = "SELECT \"table\", parent FROM pragma_foreign_key_check LIMIT 1";
 
-    /** The number of savepoint statements after which a transaction is no longer restarted. */
+    /**
+     * The maximum number of savepoint statements that are recorded to be run again after a restart. A transaction with
+     * more is no longer restarted to turn foreign keys off.
+     */
     private static final int SAVEPOINTS_MAX = 64;
 
     private final SqlWriter writer;
@@ -52,7 +55,7 @@ final class ForeignKeySwitch {
     /** Prepares for a statement that is about to run and is not a query. */
     void beforeChange(StatementTraits traits) throws SQLException, SqlFailure {
         if (DatabaseForeignKeys.turnsOn(traits) && writer.isDatabaseForeignKeysOff()) {
-            group.makeExclusive(); // so that no other client's failure repeats the check
+            group.makeExclusive(); // so that another client's failure cannot cause a replay of the foreign key check
             wasOff = true;
         } else if (DatabaseForeignKeys.turnsOff(traits)
                 && followsDatabase

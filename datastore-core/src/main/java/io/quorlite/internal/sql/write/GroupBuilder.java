@@ -147,7 +147,7 @@ final class GroupBuilder {
         }
     }
 
-    /** Returns the sealed group if it proposed {@code entry} last, or else null. */
+    /** Returns the sealed commit group if {@code entry} is the latest log entry built for that group, or else null. */
     @Nullable SealedGroup proposedAs(SqlEntry entry) {
         return sealed != null && sealed.awaits(entry) ? sealed : null;
     }

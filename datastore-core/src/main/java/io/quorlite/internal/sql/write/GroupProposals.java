@@ -31,7 +31,8 @@ final class GroupProposals {
     private @Nullable SqlEntry built; // the entry that must be proposed now
     private boolean lastEntryProposed;
     private long proposedNanos;
-    private @Nullable PageChunk abandonment; // to be proposed, for a group that failed between chunks in this term
+    private @Nullable PageChunk
+            abandonment; // a pending command to discard the chunks of a group that failed midway in this term
     private boolean abandonmentDue;
     private long term; // the current or last term in which this member was the leader
 
@@ -82,15 +83,18 @@ final class GroupProposals {
         return sealed != null && sealed.awaits(committed) ? sealed : null;
     }
 
-    /** Seals the open commit group, which makes its first entry due. */
+    /** Closes the open commit group to further transactions, and schedules the building of its first log entry. */
     void seal() {
         sealed = replica.seal();
         entryDue = true;
         lastEntryProposed = false;
-        abandonmentDue = true; // retries an abandonment that was lost
+        abandonmentDue =
+                true; // proposes the command to discard a failed group's chunks again, if that command was lost
     }
 
-    /** Makes the sealed group's next entry due, if {@code committed} is its latest chunk. */
+    /**
+     * Schedules the building of the sealed group's next log entry, if {@code committed} is that group's latest chunk.
+     */
     void chunkCommitted(PageChunk committed) {
         entryDue |= awaiting(committed) != null;
     }

@@ -42,7 +42,10 @@ public final class LeaderTransaction implements StatementExecutor {
     private enum Mode {
         /** The client is waiting for the results. */
         FIRST_RUN,
-        /** The transaction joins the group after earlier statements, whose results are compared with the client's. */
+        /**
+         * The transaction is joining the commit group, so its earlier statements are replayed, and their results are
+         * compared with those that the client received.
+         */
         VALIDATION,
         /** SQLite rolled back the commit group, and the transaction's effects are restored. These statements cannot be cancelled. */
         RESTORATION
@@ -56,7 +59,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private Mode mode = Mode.FIRST_RUN;
     private @Nullable StatementRecorder recorder;
     private @Nullable DropGuard dropGuard;
-    private @Nullable StatisticsChange statistics; // null until a statement may change them
+    private @Nullable StatisticsChange statistics; // null until a statement may change the query planner's statistics
     private SessionState sessionState;
     private int writes;
     private boolean changed;
@@ -237,7 +240,8 @@ public final class LeaderTransaction implements StatementExecutor {
      * Completes the transaction's writes. Makes virtual tables write their buffered rows, because an error during a later transaction or the group's commit would affect other
      * clients too. Checks the schema if the client has edited it directly.
      *
-     * @throws SqlFailure if either fails, or if the {@link DropGuard} or {@link ForeignKeySwitch} rejects the commit; the caller must roll this transaction back
+     * @throws SqlFailure if writing the buffered rows or the schema check fails, or if the {@link DropGuard} or
+     *     {@link ForeignKeySwitch} rejects the commit; the caller must roll this transaction back
      */
     void flush() throws SqlFailure {
         try {

@@ -99,7 +99,10 @@ public final class LeaderTransactions {
         });
     }
 
-    /** Runs a call inside a transaction. Reports a statement's error only if the data that caused it is current. */
+    /**
+     * Runs a call inside a transaction. Before reporting a statement's error, checks that the statement did not run on
+     * a deposed leader's stale data.
+     */
     private <T> T gated(ScheduledTransaction scheduled, String sql, WriteCalls.LockedOperation<T> operation)
             throws SqlFailure {
         try {
@@ -225,7 +228,8 @@ public final class LeaderTransactions {
         if (traits != null && (traits.changesConnection() || traits.editsSchema())) {
             dedicateConnection(scheduled);
         }
-        // The response to a transaction's last call waits for the outcome of the whole commit group instead.
+        // Do not reveal the uncommitted changes of earlier transactions in the group. A transaction's last call needs
+        // no such guard, because its response waits for the outcome of the whole commit group.
         StatementExecutor executor = scheduler.openGroup().size() > 0 && !scheduled.isInLastCall()
                 ? ResponseGate.afterUncommitted(transaction)
                 : transaction;
@@ -235,7 +239,7 @@ public final class LeaderTransactions {
         try {
             for (List<SqlValue> parameters : parameterSets.subList(results.size(), parameterSets.size())) {
                 if (scheduled.transcript.bytes() + bytes(sql, parameters) > OpenCommitGroup.BYTES_MAX) {
-                    scheduler.openGroup().makeExclusive(); // it may become too large to replay
+                    scheduler.openGroup().makeExclusive(); // the transaction may become too large to replay
                 }
                 results.add(scheduled.transcript.executeAndRecord(executor, sql, parameters, millis.getAsLong()));
             }
@@ -269,7 +273,7 @@ public final class LeaderTransactions {
     private void dedicateConnection(ScheduledTransaction scheduled) throws SqlFailure, SQLException {
         OpenCommitGroup group = scheduler.openGroup();
         if (scheduled.settings.connection().isOpen() || group.format() == GroupFormat.STATEMENTS) {
-            return; // in that format, the statement is rejected when it runs
+            return; // in the STATEMENTS format, the statement is rejected when it runs
         }
         group.makeExclusive();
         replica.connections().dedicate(scheduled.settings.connection());
@@ -302,7 +306,7 @@ public final class LeaderTransactions {
         calls.run(
                 scheduled,
                 Call.LAST_STATEMENT,
-                "VACUUM", // names a statement that needs a large stack
+                "VACUUM", // not executed; this SQL only makes the call run on a large stack
                 transaction -> {
                     scheduler.openGroup().makeExclusive();
                     requireWriteAllowed(true, true);

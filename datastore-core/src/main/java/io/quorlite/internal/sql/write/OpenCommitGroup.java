@@ -92,7 +92,7 @@ public final class OpenCommitGroup {
         return timeMillis;
     }
 
-    /** Returns a random number that identifies the group. It must have a finished transaction. */
+    /** Returns a random number that identifies the group. The group must contain a finished transaction. */
     long id() {
         return finished.get(0).transcript().seed();
     }

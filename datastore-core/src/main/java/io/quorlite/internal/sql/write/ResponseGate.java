@@ -62,7 +62,10 @@ final class ResponseGate {
         };
     }
 
-    /** Returns the failure to throw instead of {@code failure}, in a transaction that follows uncommitted ones. */
+    /**
+     * Replaces a statement's error, which may result from other transactions' uncommitted changes, with a failure that
+     * makes the call run again in a new commit group. Returns other failures unchanged.
+     */
     static SqlFailure withheld(SqlFailure failure) {
         return failure.kind() == SqlFailure.Kind.STATEMENT ? SqlFailure.newGroup() : failure;
     }
@@ -106,7 +109,10 @@ final class ResponseGate {
         requireLatestState(scheduled);
     }
 
-    /** Converts the cancellation of a call that has rolled its transaction back. CANCELLED would tell the client that the transaction is still open. */
+    /**
+     * Converts a cancellation to a conflict, for a call that has rolled its transaction back. CANCELLED would tell the
+     * client that the transaction is still open.
+     */
     static SqlFailure cancellationToConflict(SqlFailure failure) {
         return failure.kind() == SqlFailure.Kind.CANCELLED
                 ? SqlFailure.conflict(

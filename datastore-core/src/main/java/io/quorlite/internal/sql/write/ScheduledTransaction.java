@@ -102,7 +102,7 @@ public final class ScheduledTransaction {
         this.settings = settings;
         this.wakeUp = wakeUp;
         this.sessionState = transcript.sessionState();
-        // A snapshot is taken after a read barrier.
+        // Earlier reads used a snapshot taken after a read barrier, which has already confirmed the leadership.
         this.basis = settings.readSequence == NO_SEQUENCE ? Basis.COMMITTED : Basis.CONFIRMED;
     }
 
@@ -171,7 +171,9 @@ public final class ScheduledTransaction {
         return taken;
     }
 
-    /** Records that a call has run on the database after the commit group {@code sequence}. */
+    /**
+     * Records that a call has run, and that {@code sequence} was the database's last applied commit group at that time.
+     */
     void ranOn(long sequence) {
         baseSequence = sequence;
         if (basis == Basis.LOST && (execution != null || finished)) {

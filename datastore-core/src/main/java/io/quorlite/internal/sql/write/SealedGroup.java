@@ -27,7 +27,11 @@ final class SealedGroup {
     private volatile @Nullable SqlEntry latest;
     private int chunks;
 
-    /** The error, such as a violated deferred constraint, with which SQLite rejected the commit; null if there is none. Reported once the log has confirmed the leader. */
+    /**
+     * The error, such as a violated deferred constraint, with which SQLite rejected the commit; null if there is none.
+     * Clients receive the error only after the group's log entry is committed, which proves that this member was still
+     * the leader.
+     */
     @Nullable SqliteError commitError;
 
     /** The value of {@link PageChunk.Commit#base}. */
@@ -73,7 +77,11 @@ final class SealedGroup {
         return new PageChunk(group.database(), group.base().sequence() + 1, group.id(), chunks++, encoded, commit);
     }
 
-    /** Returns the command that discards this group's chunks, or null if the log can have none that lack their last chunk. May be called from any thread. */
+    /**
+     * Returns the command that makes the members discard this group's chunks. Returns null if the group cannot leave
+     * partial chunks in the log, because it has built no chunk or fits in a single entry. May be called from any
+     * thread.
+     */
     @Nullable PageChunk abandonment() {
         return latest instanceof PageChunk chunk && (!chunk.isLast() || chunk.number() > 0)
                 ? chunk.abandonment()

@@ -114,7 +114,11 @@ final class WriteCalls {
         SqliteError error = SqliteError.of(cause);
         if (error.isStorageFailure()
                 && !(error.isCorrupt()
-                        && scheduled.settings.connection().isOpen())) { // the session may have edited the schema
+                        && scheduled
+                                .settings
+                                .connection()
+                                .isOpen())) { // a session with its own connection can cause a corruption error by
+            // editing the schema
             return scheduler.fail(StorageException.of("using the write connection", cause));
         }
         SqlFailure failure = SqlFailure.conflict(

@@ -43,7 +43,7 @@ final class WriteQueue {
         WAIT,
         /** Let the {@link #grantee} use the write connection. */
         GRANT,
-        /** Roll the holder back, and leave it the lock. */
+        /** Roll back the transaction that holds the write lock, but let it keep the lock. */
         EVICT,
         /** Roll the holder back, and take the lock from it. */
         PREEMPT,

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * and the waiting threads check the time limits, so there is no timer thread.
  */
 public final class WriteScheduler {
-    /** The interval at which a waiting thread checks the time limits that are measured in seconds. */
+    /**
+     * The interval at which a waiting thread checks the long timeouts (those of several seconds), such as the idle and
+     * lock timeouts.
+     */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final WritableReplica replica;
@@ -212,7 +215,7 @@ public final class WriteScheduler {
             update(() -> state.stopAwaitingOutcome(scheduled));
             throw SqlFailure.unknown();
         }
-        SqlFailure failure = scheduled.failure(); // no longer changes
+        SqlFailure failure = scheduled.failure(); // final by now, so it can be read without the lock
         if (failure != null) {
             throw failure;
         }

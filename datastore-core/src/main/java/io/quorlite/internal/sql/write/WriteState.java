@@ -34,7 +34,7 @@ final class WriteState {
     private long lastForeignSequence; // the sequence number of the last group from another leader
     private @Nullable SqlFailure closed = SqlFailure.leaderChanged();
     private boolean broken; // whether writes are rejected permanently
-    private @Nullable Throwable unreported; // an error that is yet to be passed to failures
+    private @Nullable Throwable unreported; // an error that is yet to be passed to the failures callback
 
     /**
      * Creates the state of a database that rejects writes.
@@ -91,7 +91,8 @@ final class WriteState {
                 ScheduledTransaction idle = Objects.requireNonNull(queue.holder());
                 queue.release(idle);
                 evict(idle);
-                if (use.isFree()) { // the transaction was outside the group, so no rollback leads to the next step
+                if (use.isFree()) { // it was outside the group, so no rollback was scheduled whose end would trigger
+                    // the next step
                     take(nextStep());
                 }
             }
@@ -252,7 +253,10 @@ final class WriteState {
         return proposals.isPending() ? Math.min(waitedNanos, proposals.stalledNanos()) : waitedNanos;
     }
 
-    /** Returns the time after which an ended transaction's thread must check the open commit group, or {@code nanosMax} if that is not its job. */
+    /**
+     * Returns the time after which an ended transaction's thread must check the open commit group, or {@code nanosMax}
+     * if the group is already sealed or another waiting transaction's thread checks it.
+     */
     long groupPollNanos(ScheduledTransaction scheduled, long nanosMax) {
         return !proposals.isPending() && waiters.isFirst(scheduled) ? queue.groupPollNanos() : nanosMax;
     }
@@ -321,7 +325,10 @@ final class WriteState {
         queue.waiting().forEach(scheduled -> scheduled.wakeUp.signal());
     }
 
-    /** Fails the holder, and the transactions that depend on the current commit group. The caller rolls the group back. */
+    /**
+     * Fails the transaction that holds the write lock, and the transactions that depend on the current commit group.
+     * The caller rolls the group back.
+     */
     private void failOpenGroup(SqlFailure reason) {
         abortHolder(reason);
         waiters.settle(reason);

@@ -31,7 +31,10 @@ public final class BundleWriter implements Closeable {
         this.firstBytes = firstBytes;
     }
 
-    /** Creates the file {@code tail} for the part of a bundle that follows a first file of {@code firstBytes} bytes. */
+    /**
+     * Creates a writer that leaves the bundle's first file, of {@code firstBytes} bytes, unchanged, and writes
+     * everything that follows it to the new file {@code tail}.
+     */
     public static BundleWriter ofTail(Path tail, long firstBytes) throws IOException {
         return new BundleWriter(
                 FileChannel.open(tail, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW), firstBytes);

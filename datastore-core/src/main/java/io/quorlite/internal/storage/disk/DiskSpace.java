@@ -208,7 +208,10 @@ public final class DiskSpace {
         }
     }
 
-    /** Calls the listener. Its checkpoint can use up the free space, so the reserve file is released before any queued task writes. */
+    /**
+     * Reports to the listener whether the disk is full. The listener may run a WAL checkpoint that uses up the free
+     * space, so the reserve file is then shrunk if needed, before any queued task writes.
+     */
     private void notifyListener() {
         fullListener.accept(status.isFull());
         resizeReserve(() -> shrinkReserveIfNeeded(volume.freeBytes()));

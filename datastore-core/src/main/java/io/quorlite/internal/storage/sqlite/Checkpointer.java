@@ -94,7 +94,8 @@ public final class Checkpointer implements AutoCloseable {
     /** Held during a checkpoint, because SQLite rejects a second concurrent one. */
     private final ReentrantLock running = new ReentrantLock();
 
-    private final AtomicBoolean working = new AtomicBoolean(); // stays true after an error
+    private final AtomicBoolean working =
+            new AtomicBoolean(); // whether run() is scheduled or running; stays true after an error
     private volatile boolean wanted;
     private volatile boolean checkpointDue;
     private volatile boolean closed;
@@ -109,7 +110,10 @@ public final class Checkpointer implements AutoCloseable {
      */
     private volatile long restartFromBytes = WAL_BYTES_MAX;
 
-    /** Whether the WAL still has the frames that accumulated behind a {@link PinnedFile}, too many for the writer thread to copy. */
+    /**
+     * Whether the WAL still has the frames that accumulated while a {@link PinnedFile} blocked checkpoints. They are
+     * too many for the writer thread to checkpoint itself.
+     */
     private volatile boolean backlog;
 
     // used only by the writer thread
@@ -173,7 +177,8 @@ public final class Checkpointer implements AutoCloseable {
      * @throws IOException if the pin cannot be opened, which does not harm the database
      */
     public @Nullable PinnedFile pin() throws IOException {
-        boolean oversized = database.walBytes() > WAL_BYTES_LIMIT; // the pin measures the WAL by its file size
+        boolean oversized = database.walBytes()
+                > WAL_BYTES_LIMIT; // if so, truncate the WAL, because PinnedFile measures it by its file size
         running.lock();
         if (!restart(RESTART_WAIT_MILLIS_AT_LIMIT, oversized)) {
             return null;

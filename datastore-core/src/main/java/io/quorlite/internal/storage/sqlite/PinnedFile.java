@@ -16,7 +16,10 @@ import java.util.function.Consumer;
  * continue, and accumulate in the WAL. Closing the database releases the pin, and later reads fail.
  */
 public final class PinnedFile implements AutoCloseable {
-    /** The bounds of the WAL size at which a copy should replace the pin. Between them, that size is half of the file's. */
+    /**
+     * The lower and upper bounds of the WAL size at which the user of a pinned file should switch to a copy of the
+     * database. Within these bounds, that threshold is half of the database file's size.
+     */
     public static final long WAL_BYTES_MIN = 2 * Checkpointer.WAL_BYTES_MAX;
 
     public static final long WAL_BYTES_MAX = 1L << 30;
@@ -79,7 +82,10 @@ public final class PinnedFile implements AutoCloseable {
         target.position(target.limit());
     }
 
-    /** Returns the WAL's size, as a multiple of the size at which a copy should replace the pin; 0 after the release. */
+    /**
+     * Returns the WAL's size divided by the threshold at which the caller should switch from this pinned file to a
+     * copy. Returns 0 after the pin is released.
+     */
     public synchronized double walShare() {
         long limit = lowDiskSpace.getAsBoolean()
                 ? 2 * Checkpointer.WAL_BYTES_LOW_DISK

@@ -64,7 +64,10 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     private final ReadPool<R> readers;
     private final Set<PinnedFile> pins = ConcurrentHashMap.newKeySet();
 
-    /** The descriptor through which pins read, once one exists. Not a channel, which an interrupted reader would close. */
+    /**
+     * The file descriptor through which all {@code PinnedFile}s read; null until the file is first pinned. Not a
+     * channel, which an interrupted reader would close.
+     */
     private volatile @Nullable RandomAccessFile pinnedBytes;
 
     private SqliteDatabase(

@@ -21,7 +21,10 @@ public final class SqliteVersion {
         requireSupported(SQLiteJDBCLoader.getVersion());
     }
 
-    /** Accepts a text that is not a version number, because a repackaged sqlite-jdbc may have lost the resource that contains its version. */
+    /**
+     * Throws if {@code version} is too old. Accepts a string that is not a version number, because a repackaged
+     * sqlite-jdbc may have lost the resource that contains its version.
+     */
     static void requireSupported(String version) {
         Matcher numbers = MAJOR_AND_MINOR.matcher(version);
         if (!numbers.lookingAt()) {

@@ -60,7 +60,10 @@ public record DateStorage(DateClass dateClass, boolean seconds, String pattern) 
         return value;
     }
 
-    /** A column with numeric affinity, such as {@code DATETIME}, stores the Julian day number of noon as an integer. */
+    /**
+     * Returns whether a stored number is a Julian day number. Small integers count too, because a column with numeric
+     * affinity, such as {@code DATETIME}, stores the Julian day number of noon as an integer.
+     */
     private static boolean isJulianDay(Number number) {
         long lastDayOf9999 = 5_373_484;
         return number instanceof Double || number.longValue() > 0 && number.longValue() <= lastDayOf9999;

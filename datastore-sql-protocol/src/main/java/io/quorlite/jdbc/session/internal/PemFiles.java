@@ -25,7 +25,7 @@ import javax.net.ssl.TrustManager;
 public final class PemFiles {
     private static final Pattern BLOCK = Pattern.compile("-+BEGIN ([A-Z0-9 ]+)-+([A-Za-z0-9+/=\\s]+)-+END ");
 
-    // DER tags, and the flag of a length that takes further bytes.
+    // DER tags, and the bit that marks a multi-byte (long form) DER length.
     private static final int INTEGER = 2;
     private static final int OCTET_STRING = 4;
     private static final int SEQUENCE = 0x30;
@@ -93,7 +93,14 @@ public final class PemFiles {
         int at = 2 + ((info[1] & LONG_LENGTH) == 0 ? 0 : info[1] & (LONG_LENGTH - 1));
         ByteArrayOutputStream fields = new ByteArrayOutputStream();
         fields.writeBytes(element(INTEGER, new byte[1]));
-        fields.write(info, at, 2 + (info[at + 1] & (LONG_LENGTH - 1))); // short for RSA and for a named curve
+        fields.write(
+                info,
+                at,
+                2
+                        + (info[at + 1]
+                                & (LONG_LENGTH
+                                        - 1))); // the algorithm identifier; its length fits in one byte for RSA and for
+        // a named curve
         fields.writeBytes(element(OCTET_STRING, key));
         return element(SEQUENCE, fields.toByteArray());
     }

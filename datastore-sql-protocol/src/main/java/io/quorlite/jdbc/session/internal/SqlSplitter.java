@@ -46,7 +46,7 @@ public final class SqlSplitter {
     private final StringBuilder earlier = new StringBuilder(); // the part of the statement in earlier lines
     private State state = State.START;
     private String awaited = ""; // the delimiter that closes the open quote or block comment
-    private int length; // of the statement, up to the end of its last token
+    private int length; // the length of the current statement, up to the end of its last token
     private String verb = "";
     private boolean returning;
     private int depth;
@@ -56,7 +56,10 @@ public final class SqlSplitter {
         this.found = found;
     }
 
-    /** Scans more input. Unless {@code text} is the last input, it must end with a line break; a line comment ends with it. */
+    /**
+     * Scans more input. Unless {@code text} is the last input, it must end with a line break, because a line comment
+     * does not continue into the next call.
+     */
     public void add(String text) {
         int from = awaited.isEmpty() ? 0 : resume(text);
         int start = 0; // the offset of the statement in this text

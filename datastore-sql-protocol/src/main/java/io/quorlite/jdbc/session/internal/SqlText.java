@@ -44,7 +44,10 @@ public record SqlText(String sql, String verb, boolean returning) {
                 || verb.equals("PRAGMA") && INTROSPECTION_PRAGMA.matcher(sql).find();
     }
 
-    /** Returns whether a statement names FTS's {@code optimize()} or the table {@code pragma_optimize}, with which a query writes. */
+    /**
+     * Returns whether a statement names FTS's {@code optimize()} or the table {@code pragma_optimize}. A query that
+     * uses either of them may write to the database.
+     */
     public static boolean namesOptimize(String sql) {
         if (!containsOptimize(sql)) {
             return false;

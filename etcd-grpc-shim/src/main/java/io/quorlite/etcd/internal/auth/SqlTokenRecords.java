@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster's SQL tokens, stored as system records. Thread-safe; no method blocks. */
 public final class SqlTokenRecords {
-    /** The prefix of a secret, which tells it from etcd's tokens and lets secret scanners find it. */
+    /**
+     * The prefix of an SQL token's secret. It distinguishes SQL tokens from etcd's tokens, and lets secret scanners
+     * find them.
+     */
     static final String SECRET_PREFIX = "qsql_";
 
     private static final String PREFIX = "sql-token/";

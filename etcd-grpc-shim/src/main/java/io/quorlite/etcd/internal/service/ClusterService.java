@@ -103,7 +103,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         change(
                 client,
                 () -> {
-                    // The store deletes a started member's URLs. A member that removes itself could not do so here.
+                    // Delete the URLs here only for an unstarted member. The store deletes those of a started member,
+                    // because a member that removes itself could not delete them here.
                     boolean unstarted = membership.expected().stream().anyMatch(each -> each.id() == request.getID());
                     CompletableFuture<MemberOutcome> removed = membership.remove(request.getID());
                     return unstarted ? storingUrls(removed, request.getID(), List.of()) : removed;
@@ -160,7 +161,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private CompletableFuture<MemberOutcome> storingUrls(
             CompletableFuture<MemberOutcome> change, long memberId, List<String> wanted) {
         return change.thenCompose(outcome -> outcome == MemberOutcome.DONE
-                // The change has taken effect, so the call must not fail if only the further URLs are lost.
+                // The membership change has taken effect, so the call must not fail if the member's additional URLs
+                // cannot be stored.
                 ? urls.store(memberId, wanted).handle((stored, failure) -> outcome)
                 : CompletableFuture.completedFuture(outcome));
     }

@@ -36,11 +36,14 @@ public final class PeerUrls {
                 .map(found -> new String(found.value().unsafeArray(), StandardCharsets.UTF_8)
                         .lines()
                         .toList())
-                .filter(urls -> address(urls).equals(Optional.of(address))) // otherwise the member has moved since
+                .filter(urls -> address(urls).equals(Optional.of(address))) // ignore URLs from before an address change
                 .orElse(List.of((secured ? "https://" : "http://") + address));
     }
 
-    /** Stores the URLs of a member whose address is already that of {@code urls}. An empty list deletes them. */
+    /**
+     * Stores a member's URLs. The member's peer address must already match {@code urls}. An empty list deletes the
+     * stored URLs.
+     */
     public CompletableFuture<Boolean> store(long memberId, List<String> urls) {
         List<String> sorted = urls.stream().distinct().sorted().toList();
         String name = recordName(memberId);

@@ -32,7 +32,8 @@ public final class RequestUsage {
     }
 
     /**
-     * Changes the settings. A gRPC stream that was opened while both were off is never counted.
+     * Changes the settings. A gRPC stream that was opened while both counting and the slow request log were off is
+     * never counted.
      *
      * @param counting whether to count traffic and to list the slowest statements
      * @param slowThreshold the duration from which a request is logged; zero turns the log off
@@ -64,7 +65,8 @@ public final class RequestUsage {
     }
 
     /**
-     * Returns {@code service} with its calls observed. Wrap the authentication too, so that rejected calls count.
+     * Returns {@code service} with its calls observed. Pass a service that already has its authentication interceptor,
+     * so that rejected calls are counted too.
      *
      * @param waits whether a unary method may wait indefinitely, so that its calls are never slow
      */

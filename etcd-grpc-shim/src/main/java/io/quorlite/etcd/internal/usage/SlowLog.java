@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rate-limited log of slow requests. A line never contains a value or an error message, which may quote one. The
- * client's own text starts at {@code user=}, where the support bundle cuts the line off. Thread-safe.
+ * The rate-limited log of slow requests. A line never contains a value, nor an error message, because that could quote
+ * a value. All client-supplied text comes after {@code user=}, and the support bundle truncates the line there.
+ * Thread-safe.
  */
 final class SlowLog {
     static final int LINES_PER_PERIOD = 5;

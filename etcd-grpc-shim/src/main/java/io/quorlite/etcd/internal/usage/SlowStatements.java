@@ -16,7 +16,10 @@ import java.util.function.LongSupplier;
  */
 public final class SlowStatements {
     static final int STATEMENTS_MAX = 100;
-    /** The duration from which an execution is listed. Deriving the shape of a faster one would cost too much. */
+    /**
+     * The minimum duration of a listed execution. Deriving the {@code StatementShape} of every faster execution would
+     * cost too much.
+     */
     static final long NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
     static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);

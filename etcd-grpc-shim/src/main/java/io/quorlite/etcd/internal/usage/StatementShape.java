@@ -33,8 +33,8 @@ final class StatementShape {
     private StatementShape() {}
 
     /**
-     * Returns only the verb of an SQL string that may be invalid. In such a string, a stray quote can turn the text of
-     * a literal into words.
+     * Returns only the first keyword of an SQL string that may be invalid. The rest is omitted, because a stray quote
+     * could make a literal's content look like identifiers, which are not masked.
      */
     static String verbOf(String sql) {
         SqlTokens tokens = new SqlTokens(sql);

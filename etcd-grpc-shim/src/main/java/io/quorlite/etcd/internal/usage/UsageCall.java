@@ -26,8 +26,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC call that is counted, and logged if it is slow. A unary call is counted once, when it closes; a stream, with
- * each message. Messages must be encoded, as streams of bytes. The static methods let a service describe its call, and do nothing if that call is not observed.
+ * A gRPC call that is counted, and logged if it is slow. A unary call is counted once, when it closes. A stream is
+ * counted at each message. Messages must be encoded, as streams of bytes. The static methods let a service describe its
+ * call, and do nothing if that call is not observed.
  */
 public final class UsageCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements RequestPhases {
     private static final String KV = "etcdserverpb.KV";
@@ -89,7 +90,8 @@ public final class UsageCall<Q, R> extends SimpleForwardingServerCall<Q, R> impl
     }
 
     /**
-     * Counts the events of one watch response. Their bytes are estimated for each directory, and exact for the client.
+     * Counts the events of one watch response. The client is charged the response's exact size. The key directories
+     * share that size in proportion to their events' keys and values.
      *
      * @param call {@link RequestPhases#current} when the watch was requested
      */
@@ -139,7 +141,10 @@ public final class UsageCall<Q, R> extends SimpleForwardingServerCall<Q, R> impl
                 }
             }
 
-            /** Runs the service of a single request. A call that waits, as for a lock, has no phases. */
+            /**
+             * Runs the service's handler, and times its phases if the call is a single request. No phases are timed for
+             * a call that may wait indefinitely, such as a lock request.
+             */
             @Override
             public void onHalfClose() {
                 if (!single || waits) {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * One member's client traffic of the last ten seconds, by user, address, directory, SQL database and written key.
  * Thread-safe.
  *
- * <p>A thread counts in one of several stripes, and takes the next stripe if its own is in use, so it practically never
- * waits. {@link #tick} moves the stripes' counts into intervals of two seconds.
+ * <p>The counters use lock striping. A thread takes the next stripe if its own stripe is locked, so it practically
+ * never waits. {@link #tick} moves the stripes' counts into intervals of two seconds.
  */
 public final class UsageCounters {
     /** The length after which a name is cut off. */

@@ -115,7 +115,10 @@ final class UsageTable {
         add(row.name, length, row.requests, row.received, row.sent, row.events);
     }
 
-    /** Returns the length of the first {@code depth} directory levels of a name. A leading slash is no level. */
+    /**
+     * Returns the length of the first {@code depth} directory levels of a name. A leading slash does not count as a
+     * level.
+     */
     private static int levelsLength(byte[] name, int length, int depth) {
         int levels = 0;
         for (int at = 1; at < length; at++) {

@@ -58,7 +58,10 @@ public final class ConnectionSecurity {
                 });
     }
 
-    /** @param engines creates the server side of a connection, with its versions and its demand for a certificate */
+    /**
+     * @param engines creates a connection's server-mode engine, with the TLS versions and the client certificate
+     *     requirement already set
+     */
     public ConnectionSecurity(Supplier<SSLEngine> engines, Check check) {
         this(engines, check, certificate -> false);
     }

@@ -92,7 +92,7 @@ public final class GrpcServer {
         AcceptLimit local = new AcceptLimit("local clients", connectionsMax);
         AcceptLimit sql = new AcceptLimit("SQL clients", connectionsMax);
         AcceptLimit probes = new AcceptLimit("monitoring clients", PROBE_CONNECTIONS_MAX);
-        // The first of the server's addresses is a TCP address for clients, if there is one.
+        // Sort the listeners so that the server's first address is a general-purpose TCP address, if there is one.
         config.listeners().stream()
                 .sorted(Comparator.comparing(ClientListener::servesOnlyProbes)
                         .thenComparing(ClientListener::servesOnlySql)
@@ -199,7 +199,8 @@ public final class GrpcServer {
 
     private HttpServerContext http(ClientListener listener) {
         if (listener.servesOnlySql()) {
-            // Anyone can send request bodies to this listener, so they must not use up the memory of other clients.
+            // Anyone can send request bodies to this listener, so it gets its own memory limit and cannot starve other
+            // clients.
             long bytesMax = Math.max(config.clients().answerBytesMax() / 8, 3L * config.messageBytesMax());
             return new HttpServerContext(
                     new HttpPaths(Map.of()),

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * @param concurrentStreamsMax the limit of open streams per connection
  * @param pageOrigins the CORS origins that may call methods over HTTP, such as {@code https://ui.example.org}, or
  *     {@code *} for all
- * @param hostMetrics supplies the metrics that listeners for probes alone serve after the server's own
+ * @param hostMetrics supplies extra text to append to {@code /metrics} on listeners that serve only health checks and
+ *     metrics
  */
 public record PortConfig(
         List<ClientListener> listeners,

@@ -144,7 +144,10 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
             return bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE_RECORD;
         }
 
-        /** Checks only the bytes that have arrived. The driver sends them at once, and a miss costs only speed. */
+        /**
+         * Returns whether the client's first HTTP/2 setting marks a JDBC session. Does not wait for more bytes: the
+         * driver sends them together, and an undetected session only runs more slowly, on a shared event loop.
+         */
         private boolean announcesSqlSession() {
             return first.readableBytes() >= FIRST_SETTING_AT + Short.BYTES
                     && first.getUnsignedShort(first.readerIndex() + FIRST_SETTING_AT) == SessionStream.SESSION_SETTING;

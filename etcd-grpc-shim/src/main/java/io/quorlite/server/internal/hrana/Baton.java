@@ -6,18 +6,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value with which a client continues its stream. It is not signed: a forged baton gives a client only a new stream with
- * settings that the client could choose itself. Nodes of different releases exchange batons through clients, so the text must stay readable.
+ * The opaque string that a Hrana client sends with its next request to continue its stream (SQL session). It is not
+ * signed: a forged baton gives a client only a new stream with settings that the client could choose itself. Nodes of
+ * different releases exchange batons through clients, so the format must stay compatible.
  *
  * @param stream the random id of the stream, which stays the same on other nodes
- * @param sequence the number of batons that the stream had before, which tells a stale baton from one that another node issued later
+ * @param sequence the number of earlier batons of the stream; distinguishes a stale baton from a newer one that another
+ *     node issued
  * @param nonce a random string, so that two nodes never issue the same baton
  */
 record Baton(String stream, long sequence, String nonce, StreamState state) {
     private static final Pattern TEXT =
             Pattern.compile("([\\w-]{16})\\.(\\d{1,18})\\.([\\w-]{16})\\.([ptx])([01d])([01])");
 
-    /** Returns the baton of a text, or null if the text is malformed. */
+    /** Parses a baton. Returns null if the string is malformed. */
     static @Nullable Baton parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {

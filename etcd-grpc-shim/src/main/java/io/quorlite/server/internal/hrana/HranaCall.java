@@ -60,7 +60,7 @@ final class HranaCall {
     private final JsonBuffer out;
     private long heldBytes;
     private int entryStart; // the size of the buffer after a cursor's last complete entry
-    private String code = HranaObserver.OK; // of the running operation's first error
+    private String code = HranaObserver.OK; // the code of the running operation's first error, or OK
 
     /** @param connected whether the client is still connected */
     HranaCall(HranaContext context, String transport, HranaSession session, BooleanSupplier connected, JsonBuffer out) {
@@ -261,7 +261,7 @@ final class HranaCall {
             throws HranaException, IOException {
         Rows rows = result.rows();
         Page page = rows == null ? new Page(List.of(), Page.END) : rows.first();
-        long firstPageBytes = 0; // the result keeps the first page reachable
+        long firstPageBytes = 0; // stays counted, because the result still references the first page
         try {
             columns.accept(rows == null ? List.of() : rows.columns());
             for (boolean first = true; ; page = session.next(page)) {
@@ -286,7 +286,10 @@ final class HranaCall {
         }
     }
 
-    /** Sets the memory of the fetched rows, which a slow reader of a cursor keeps on the heap. */
+    /**
+     * Counts {@code bytes} of fetched rows against the memory limit, replacing the previous amount. The rows stay on
+     * the heap for as long as a slow client takes to read its cursor.
+     */
     private void holdRows(long bytes) throws HranaException {
         if (bytes > Math.max(heldBytes, HranaContext.SMALL_BYTES) && host.isFull()) {
             throw HranaException.outOfMemory();

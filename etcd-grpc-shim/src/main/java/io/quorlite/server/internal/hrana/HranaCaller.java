@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * An authenticated client.
  *
- * @param identity equal for all requests of the same token or user; only its owner may continue a stream
+ * @param identity equal for all requests of the same token or user; only the identity that opened a stream may continue
+ *     it
  */
 public record HranaCaller(String identity, SqlPermissions permissions, SqlObserver observer) {
     /** Creates a client whose calls are not observed. */

@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One HTTP request on its stream. It is parsed on the event loop, and then runs on a thread of the SQL sessions. */
+/**
+ * One Hrana request over HTTP. It is parsed on the event loop, and then runs in its stream's session on an SQL thread.
+ */
 final class HranaExchange {
     static final String TRANSPORT = "http";
 
@@ -119,8 +121,8 @@ final class HranaExchange {
                 out.raw("{\"type\":\"error\",\"error\":").raw(e.json()).raw("}");
             }
         }
-        // Only a client that has closed its stream gets no baton. Any other would continue on a new stream, without
-        // noticing the loss of its state.
+        // Omit the baton only if the client has closed its stream. Without a baton, any other client would continue on
+        // a new stream and not notice that its session state is lost.
         out.raw("],\"baton\":").string(session.isClosed() ? null : baton(finalState(session)));
         out.raw(",\"base_url\":null}");
     }
@@ -141,7 +143,8 @@ final class HranaExchange {
             });
         } catch (IOException e) {
             failure = HranaException.endedEarly(e);
-            // A client may drop the unread rows of a query and continue, unless further steps were left out.
+            // A client may abandon a query's unread rows and keep its stream, but not if later steps of the batch may
+            // have been skipped.
             return exchange.hasBegun() && steps.size() == 1;
         }
         rest = out.rest();

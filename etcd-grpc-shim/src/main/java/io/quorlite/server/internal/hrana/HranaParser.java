@@ -80,7 +80,7 @@ final class HranaParser {
             }
             return value;
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
-            // Gson's messages also have advice for Java programmers.
+            // Strip the advice for Java programmers from Gson's message.
             String reason = String.valueOf(e.getMessage())
                     .lines()
                     .findFirst()

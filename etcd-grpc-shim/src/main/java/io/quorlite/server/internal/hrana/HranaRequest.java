@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param operations the protocol's stream requests; exactly one, except in a pipeline
  */
 record HranaRequest(@Nullable String baton, List<Operation> operations, Form form) {
-    /** The endpoint of a request. The last two are those of version 1, whose stream ends with the request. */
+    /**
+     * The endpoint of a request. {@code EXECUTE} and {@code BATCH} belong to Hrana version 1, in which a stream lasts
+     * for one request.
+     */
     enum Form {
         PIPELINE,
         CURSOR,

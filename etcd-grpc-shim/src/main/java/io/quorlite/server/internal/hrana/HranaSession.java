@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL state of a Hrana stream: its session, settings and stored SQL. After a failure has rolled a transaction back,
- * statements fail until the client ends that transaction. The rest of a pipeline would otherwise be committed without its
- * beginning. One thread at a time may use a session, except for {@link #cancel}.
+ * statements fail until the client ends that transaction. Otherwise the later statements of a pipeline would be
+ * committed without the earlier ones. One thread at a time may use a session, except for {@link #cancel}.
  */
 final class HranaSession implements AutoCloseable {
     private static final int PAGE_ROWS = 32_768; // the session also limits a page's bytes
@@ -31,7 +31,7 @@ final class HranaSession implements AutoCloseable {
     private final Session session;
     private final StoredSql stored;
     private final LastWriteTracker lastWrite;
-    private @Nullable Boolean foreignKeys; // as set by the client
+    private @Nullable Boolean foreignKeys; // the client's PRAGMA foreign_keys; null if not set
     private Transaction settings = Transaction.DEFERRED.guardDrops(true);
     private @Nullable HranaException abortCause;
 

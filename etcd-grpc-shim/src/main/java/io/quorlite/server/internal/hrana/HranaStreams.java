@@ -18,8 +18,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's open streams and their batons. Only the latest baton of a stream reaches its session, and only once. Any other
- * baton <em>resumes</em> the stream in a new session, provided that the client misses no state there. Thread-safe; no method blocks.
+ * A member's open streams and their batons. Only a stream's latest baton continues its existing session, and that baton
+ * works only once. Any other baton <em>resumes</em> the stream in a new session, provided that no session state that
+ * the client depends on is lost. Thread-safe; no method blocks.
  */
 final class HranaStreams {
     /** The idle timeout of a stream with an open transaction. It is short, because HTTP does not show that a client has crashed. */
@@ -33,7 +34,7 @@ final class HranaStreams {
         @Nullable Baton baton; // the latest baton, unless it was used
 
         long sequence;
-        Kind kind = Kind.PORTABLE; // of the latest baton
+        Kind kind = Kind.PORTABLE; // the kind of state that the latest baton records
         List<Operation> running = List.of();
         int requests; // two if a client uses a cursor's baton before the cursor has ended
         long idleSinceNanos;
@@ -96,7 +97,9 @@ final class HranaStreams {
                 Math.max(baton.sequence(), known == null ? 0 : known.sequence));
     }
 
-    /** @param known this node's session of the stream, which the baton does not reach; null if there is none */
+    /**
+     * @param known the stream's existing session on this node, which this baton cannot continue; null if there is none
+     */
     private static boolean mayResume(Baton baton, List<Operation> operations, @Nullable Usage known) {
         return switch (baton.state().kind()) {
             case PINNED -> false;

@@ -140,7 +140,8 @@ final class SocketCursor {
     }
 
     /**
-     * Responds to the waiting and all later fetch requests. Only the first call sets the outcome.
+     * Ends the cursor: pending and later fetch requests get its outcome as their response. Only the first call sets
+     * that outcome.
      *
      * @param error why the batch did not run to its end; null if it did
      */

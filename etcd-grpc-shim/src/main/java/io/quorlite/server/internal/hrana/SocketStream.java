@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream on a WebSocket. It keeps a baton on behalf of its client, so it has the limits and timeouts of an HTTP stream, and
- * resumes in the same way. The event loop adds requests. Each starts after the socket has taken the previous response.
+ * A stream on a WebSocket. It keeps a baton on behalf of its client, so it has the limits and timeouts of an HTTP
+ * stream, and resumes in the same way. The event loop queues requests. Each request starts after the previous response
+ * has been written to the socket.
  *
  * <p>A client may send requests without waiting for responses. If a request that might have changed the stream's state does not run,
  * all later requests therefore fail: they could be the rest of a transaction.
@@ -147,7 +148,8 @@ final class SocketStream {
     private void rejected(Operation operation, HranaException reason) {
         context.observer().rejected(HranaSocket.TRANSPORT, reason.code());
         boolean portable = baton == null || baton.state().kind() == Kind.PORTABLE;
-        // The baton of an expired stream with state rejects the later requests itself, until a ROLLBACK.
+        // If a stream that is not portable has expired, later requests need not be failed here: HranaStreams rejects
+        // its baton until a ROLLBACK.
         boolean harmless = portable
                 ? StreamEffects.keepState(List.of(operation))
                 : reason.code().equals(HranaStreams.expired().code());

@@ -69,7 +69,7 @@ final class SqlParameters {
         Map<String, @Nullable Object> named = statement.namedArguments();
         boolean explains = text.verb().equals("EXPLAIN");
         if (named.isEmpty() && !explains) {
-            return positional; // the session checks the count
+            return positional; // the session validates the number of arguments
         }
         List<String> names = names(text.sql());
         @Nullable Object[] values = Arrays.copyOf(positional, Math.max(positional.length, names.size()));

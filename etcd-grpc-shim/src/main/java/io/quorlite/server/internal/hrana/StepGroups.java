@@ -26,7 +26,8 @@ final class StepGroups {
     private final HranaSession session;
     private final List<Step> steps;
     private final Progress progress;
-    private final Queue<Result> ahead = new ArrayDeque<>(); // the results of steps that have run before their turn
+    private final Queue<Result> ahead =
+            new ArrayDeque<>(); // results of a group's steps, not yet requested by the caller
     private int nextUnplanned;
 
     StepGroups(HranaSession session, List<Step> steps, Progress progress) {
@@ -80,7 +81,7 @@ final class StepGroups {
                     break;
                 }
             } catch (HranaException invalid) {
-                break; // the step reports the error in its turn
+                break; // the error is reported later, when this step runs alone
             }
             texts.add(text);
             arguments.addAll(Arrays.asList(values));

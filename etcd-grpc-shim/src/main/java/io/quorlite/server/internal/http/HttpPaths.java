@@ -21,7 +21,9 @@ public record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
         return new HttpPaths(Map.copyOf(all));
     }
 
-    /** Returns a copy in which a successful response of {@code path} continues with the supplied text. */
+    /**
+     * Returns a copy that appends the text from {@code more} to the body of each successful response for {@code path}.
+     */
     public HttpPaths appending(String path, Supplier<CompletableFuture<String>> more) {
         Map<String, ServiceFamily.Probe> all = new HashMap<>(probes);
         all.computeIfPresent(

@@ -29,7 +29,7 @@ public final class WebSocketSession {
     /** How long the client has to complete the closing handshake before it is disconnected. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The bytes that a close frame has for its reason. */
+    /** The maximum length of the reason in a close frame, in bytes. */
     private static final int REASON_BYTES_MAX = 123;
 
     /** The protocol on top of a WebSocket. Called on the connection's event loop. */

@@ -67,7 +67,7 @@ abstract class BorrowingEventLoop extends AbstractScheduledEventExecutor impleme
     private void runLocked(IoHandlerContext context) {
         runner = Thread.currentThread();
         try {
-            runTasks(); // a response must not wait for the next system call
+            runTasks(); // before I/O, so that a queued response is not delayed by a system call
             if (isTerminated()) {
                 return;
             }

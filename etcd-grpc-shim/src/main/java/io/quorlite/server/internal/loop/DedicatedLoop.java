@@ -15,13 +15,13 @@ public final class DedicatedLoop extends BorrowingEventLoop {
     private final ThreadFactory threads;
     private final long threadMillis;
     private volatile @Nullable Thread owner;
-    private volatile @Nullable Runnable call; // accepted or running; written by the owner
+    private volatile @Nullable Runnable call; // the pending or running call; written by the owner thread
     private volatile long calls; // written by the owner
     private volatile boolean ownerExpired;
     private boolean ownerHasRunCalls; // used by the owner
     private long callsAtLastCheck; // used by checkProgress
 
-    /** @param threadMillis the time after its first call at which a thread is replaced */
+    /** @param threadMillis how long after its first blocking call the loop's thread is replaced with a new thread */
     DedicatedLoop(DedicatedLoops all, IoHandlerFactory io, Executor shared, ThreadFactory threads, long threadMillis) {
         super(io, shared);
         this.all = all;

@@ -20,20 +20,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A server's dedicated event loops, their limit, and the timer that attends to loops with a slow call. Thread-safe. */
+/**
+ * A server's dedicated event loops, their limit, and the timer that does a loop's I/O while the loop's thread is in a
+ * slow call. Thread-safe.
+ */
 public final class DedicatedLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DedicatedLoops.class);
 
     /** The limit of loops, and so of threads that idle connections can occupy. */
     static final int LOOPS_MAX = 128;
 
-    /** A loop's epoll instance, event descriptor and timer. */
+    /** The file descriptors that one loop uses: an epoll instance, an eventfd and a timerfd. */
     private static final int DESCRIPTORS_PER_LOOP = 3;
 
     /** The descriptors that neither client connections nor loops may use. Covers the reserve in {@code ClientLimits}. */
     private static final int DESCRIPTORS_RESERVED = 256;
 
-    /** The interval of I/O during a slow call. A cancellation waits for at most two intervals. */
+    /**
+     * The interval at which a shared event loop does a connection's I/O while the connection's own thread is in a slow
+     * call. A cancellation waits for at most two intervals.
+     */
     private static final long CHECK_MILLIS = 10;
 
     /**
@@ -120,7 +126,7 @@ public final class DedicatedLoops implements AutoCloseable {
         return loop;
     }
 
-    /** Frees the place of a loop that has no thread. */
+    /** Closes a loop that has no thread, so that it no longer counts against the limit of loops. */
     void release(DedicatedLoop loop) {
         open.remove(loop);
         loop.abort();
@@ -157,7 +163,8 @@ public final class DedicatedLoops implements AutoCloseable {
                 scheduleCheck();
             } else {
                 watching.set(false);
-                if (open.stream().anyMatch(DedicatedLoop::isInCall)) { // the call found the timer still on
+                if (open.stream()
+                        .anyMatch(DedicatedLoop::isInCall)) { // a call that began just now did not restart the timer
                     watch();
                 }
             }

@@ -32,7 +32,7 @@ public final class PemBlocks {
         }
         PrivateKeyInfo key = toPkcs8(block);
         ASN1ObjectIdentifier oid = key.getPrivateKeyAlgorithm().getAlgorithm();
-        // The JDK finds its other key factories by OID.
+        // The JDK's EC key factory must be requested by name; the other factories can be requested by OID.
         String algorithm = oid.equals(X9ObjectIdentifiers.id_ecPublicKey) ? "EC" : oid.getId();
         return Optional.of(
                 KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded())));

@@ -21,7 +21,7 @@ public final class ContinuousBackupRoutes {
 
     private ContinuousBackupRoutes() {}
 
-    /** A request to make the responding node's values of these configuration keys the cluster's. */
+    /** A request to apply the responding node's values of these configuration keys to the whole cluster. */
     public record ShareRequest(@Nullable List<String> keys) {}
 
     public static void add(Routes routes, ContinuousBackup backup) {

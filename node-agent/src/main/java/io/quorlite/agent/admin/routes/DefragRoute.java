@@ -41,7 +41,7 @@ public final class DefragRoute {
     private final LocalNode node;
     private final @Nullable Peers peers;
 
-    /** @param peers replaces the requests to other members' admin APIs, or null to use those */
+    /** @param peers defragments other members through their peer ports; null to use their admin APIs instead */
     public DefragRoute(LocalNode node, @Nullable Peers peers) {
         this.node = node;
         this.peers = peers;

@@ -48,7 +48,8 @@ public final class IssueRoute {
      *
      * @param role {@code client}, {@code metrics} or {@code admin}
      * @param certificateRequest a PKCS#10 request, as Base64-encoded DER, of which only the key is used
-     * @param lifetimeSeconds null for the lifetime of the replaced certificate, or else one year
+     * @param lifetimeSeconds null for the default: the lifetime of the replaced certificate, or one year if none is
+     *     replaced
      * @param location where the key is stored, for display
      * @param replaces the serial number of the certificate that this one renews, or null
      */

@@ -174,7 +174,7 @@ public final class KeyRestoreRoutes {
         return writes;
     }
 
-    /** Grants the leases that do not exist under their former IDs, so that a repeated restore finds its keys unchanged. */
+    /** Grants each missing lease with its original ID, so that a repeated restore finds its keys unchanged. */
     private void grantMissing(Map<Long, Long> leases) throws InterruptedException {
         List<CompletableFuture<Boolean>> grants = new ArrayList<>();
         leases.forEach((id, ttlSeconds) -> grants.add(orIf(
@@ -197,8 +197,9 @@ public final class KeyRestoreRoutes {
     }
 
     /**
-     * Puts a value that is so close to the request limit that the comparison's copy of the key does not fit. The
-     * revision is checked before the put instead. If another client wrote in between, its version is put back.
+     * Writes a value with a plain put, because a transaction with a compare, which repeats the key, would exceed the
+     * request size limit. The key's revision is checked before the put instead. If another client wrote in between,
+     * that client's write is restored.
      */
     private Result writeWithoutComparison(Write write) throws InterruptedException {
         Op.Put put = write.put();

@@ -47,8 +47,9 @@ final class LeaderRoute {
     }
 
     /**
-     * Runs a handler that reaches the leader through {@link MemberOrders}, after this node has caught up. A leader of
-     * release 0.3 lacks some of those requests, so its own admin API gets the request during an upgrade.
+     * Wraps a handler that reaches the leader through {@link MemberOrders}, so that it runs on this node after this
+     * node has caught up. A leader of release 0.3 does not support all of those RPCs, so during an upgrade the request
+     * is forwarded to that leader's admin API instead.
      */
     Routes.Handler onAnyMember(Routes.Handler handler) {
         ClusterVersion version = node.store().version();

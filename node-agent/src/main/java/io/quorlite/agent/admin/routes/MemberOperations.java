@@ -193,7 +193,10 @@ public final class MemberOperations {
         return result(target, reached ? word.toLowerCase(Locale.ROOT) : "pending");
     }
 
-    /** Returns whether the leader assigns no roles, as with the etcd command, so that a request must change them itself. */
+    /**
+     * Returns whether automatic role assignment is off, as under the {@code etcd} command. A request must then promote
+     * or demote the member itself.
+     */
     private boolean isManual() {
         return store.roleTargets().isEmpty();
     }
@@ -222,7 +225,8 @@ public final class MemberOperations {
     Object drain(AdminRequest request) throws Exception {
         Member target = member(request.parameter("id"));
         guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
-        // Without automatic roles, the requested role tells undrain whether the member was a voter.
+        // Without automatic roles, record a voter's role as its requested role, so that undrain knows that it was a
+        // voter.
         attributes.change(
                 target.id(),
                 known -> (isManual() && !known.draining()
@@ -302,7 +306,7 @@ public final class MemberOperations {
         }
         DatastoreWaits.awaitResult(
                 orders.transferLeadership(target == null ? 0 : target.id()), "transferring leadership");
-        AtomicLong leader = new AtomicLong(); // a later read may again name no leader
+        AtomicLong leader = new AtomicLong(); // saved, because the leader may be unknown again later
         DatastoreWaits.await("another node to become the leader", () -> {
             leader.set(leaderId());
             return leader.get() != 0 && leader.get() != from;

@@ -24,7 +24,7 @@ public final class QuotaRoutes {
 
     /**
      * The factor by which the storage quota should exceed the sum of the prefix quotas. Deletions may exceed a prefix
-     * quota by a fifth, and rows of an unlucky size fill only half of each page.
+     * quota by a fifth, and in the worst case rows fill only half of each database page.
      */
     private static final int STORAGE_FACTOR = 3;
 

@@ -5,11 +5,17 @@ import io.quorlite.agent.support.records.DatastoreWaits;
 import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Datastore;
 
-/** Raises the cluster's revision and compacts its history, so that the clients of another store relist. Blocks. */
+/**
+ * Raises the cluster's revision and compacts its history, so that clients that switch over from another store relist.
+ * Blocks.
+ */
 public record RevisionRoute(Datastore store) {
     public static final String PATH = "/v1/revision";
 
-    /** The revision to reach in a request, and the one that was reached in a response. */
+    /**
+     * The body of both the request, where it holds the target revision, and the response, where it holds the revision
+     * reached.
+     */
     public record Raised(long revision) {}
 
     Object handle(AdminRequest request) throws InterruptedException {

@@ -100,7 +100,7 @@ public final class SqlTokenRoutes {
                     ExitCode.USAGE,
                     "The description must be one line of at most " + DESCRIPTION_LENGTH_MAX + " characters.");
         }
-        List<SqlToken> existing = all(); // also brings the list of databases up to date
+        List<SqlToken> existing = all(); // a linearizable read, so the database list below is current too
         if (!store.databases().names().contains(wanted.database)) {
             throw DatabaseRoutes.missing(store.databases(), wanted.database);
         }

@@ -74,7 +74,7 @@ public final class TopRoute {
                         ? CompletableFuture.completedFuture(report(node.name(), NodeUsage.of(node.name(), usage)))
                         : query(member))
                 .toList();
-        SpaceSurvey.Space scanned = space.recent(); // while the other nodes respond
+        SpaceSurvey.Space scanned = space.recent(); // overlaps with the queries to the other nodes
         return ClusterUsage.of(
                 reports.stream().map(CompletableFuture::join).toList(),
                 scanned,
@@ -118,7 +118,10 @@ public final class TopRoute {
                 : new Report(name, null, "the node's setting " + SettingKey.USAGE_COUNTERS.path() + " is off");
     }
 
-    /** Returns the stored versions of a key, or of all keys that start with it if the counters have cut it off. */
+    /**
+     * Returns the space that a key's stored versions use. If the usage counters have truncated the key, covers all keys
+     * with that prefix.
+     */
     private SpaceUsage history(String text) {
         Bytes key = KeyText.parse(text);
         return node.store()

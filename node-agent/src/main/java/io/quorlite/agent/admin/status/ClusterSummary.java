@@ -497,7 +497,8 @@ final class ClusterSummary {
                 .filter(member -> member.state().equals("down"))
                 .map(MemberStatus::name)
                 .toList();
-        boolean onlyHere = anyMemberLeads && PartialFailures.stall(local) != null; // a stalled node knows no leader
+        boolean onlyHere =
+                anyMemberLeads && PartialFailures.stall(local) != null; // a stall may hide the leader from this node
         if (!quorum.holds() || (local.leaderId() == null && !onlyHere)) {
             return noLeader(members, quorum) + (partialFailure == null ? "" : " " + partialFailure + ".");
         }

@@ -60,7 +60,10 @@ final class LeaderWarnings {
         return "the arbiter " + name + " is the leader until an ordinary voter is healthy and has caught up.";
     }
 
-    /** Returns the smallest heap among the arbiters or among the other members, as far as they responded. */
+    /**
+     * Returns the smallest heap among the arbiters if {@code arbiters} is set, otherwise among the other members.
+     * Ignores members that did not respond.
+     */
     private static Optional<Heap> smallestHeap(
             List<MemberStatus> members, Collection<MemberResponse> responses, boolean arbiters) {
         List<Heap> heaps = new ArrayList<>();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Interprets the stalls and the impaired links that the members report. Does no I/O. */
 final class PartialFailures {
-    /** The number of voters up to which every combination of failures is tried. */
+    /** The largest number of voters for which {@code tolerance} checks every combination of failed voters. */
     private static final int SEARCHED_VOTERS_MAX = 11;
 
     private final List<NodeStatus> statuses;

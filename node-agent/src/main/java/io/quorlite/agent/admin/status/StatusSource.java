@@ -79,7 +79,7 @@ public final class StatusSource implements AutoCloseable {
         this(node, null);
     }
 
-    /** @param peerQuery replaces the queries of other members' admin APIs, or null to use those */
+    /** @param peerQuery queries other members through their peer ports; null to use their admin APIs instead */
     public StatusSource(LocalNode node, @Nullable PeerQuery peerQuery) {
         this.node = node;
         this.peerQuery = peerQuery;
@@ -224,7 +224,7 @@ public final class StatusSource implements AutoCloseable {
                 .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }
 
-    /** Returns the space by prefix, which the warnings about a nearly full store use. */
+    /** Returns the survey of storage usage by key prefix. The warnings about a nearly full store use this survey. */
     public SpaceSurvey space() {
         return space;
     }
@@ -304,7 +304,10 @@ public final class StatusSource implements AutoCloseable {
         });
     }
 
-    /** Runs a blocking query. If that fails, asks over the peer connection, which may work in the other direction. */
+    /**
+     * Runs a blocking query. If the query fails, retries over the Raft peer connection, which may still work if only
+     * the other member can open connections.
+     */
     private CompletableFuture<ClusterSummary.MemberResponse> withFallback(
             Member member, Supplier<ClusterSummary.MemberResponse> query) {
         return CompletableFuture.supplyAsync(query, callers)

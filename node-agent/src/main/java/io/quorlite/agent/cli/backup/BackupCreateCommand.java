@@ -160,7 +160,7 @@ final class BackupCreateCommand extends AgentCommand {
                 "Directory " + file + " does not exist. Create it, or specify another path.");
         Path target = NewFile.at(Path.of(file), name);
         ProgressLines progress = new ProgressLines(this);
-        // beside the destination, so that the complete backup can be renamed
+        // stage in the destination's directory, so that the complete backup can be renamed into place
         try (TemporaryDirectory temporary = TemporaryDirectory.in(Objects.requireNonNull(target.getParent()))) {
             Path stored = temporary.path().resolve(STORED);
             VerifiedFile verified = create(node, packing, temporary, progress);
@@ -180,7 +180,9 @@ final class BackupCreateCommand extends AgentCommand {
         try (BackupCatalog catalog = BackupCommand.catalog(this, (named ? given.parent() : given).toString(), s3);
                 TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
             String url = catalog.target().location(name);
-            if (catalog.target().find(name).isPresent()) { // also finds wrong credentials before the node does any work
+            if (catalog.target()
+                    .find(name)
+                    .isPresent()) { // also detects invalid S3 credentials before the node does any work
                 throw new AgentException(
                         ExitCode.CONFLICT, "FILE_EXISTS", url + " already exists and was not overwritten.", "");
             }

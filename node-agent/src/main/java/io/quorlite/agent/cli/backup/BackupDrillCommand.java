@@ -9,7 +9,9 @@ import io.quorlite.agent.support.error.ExitCode;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
-/** {@code backup drill}: makes a node prove the continuous backup now. */
+/**
+ * {@code backup drill}: makes a node verify the continuous backup now, with a test restore into a temporary directory.
+ */
 @Command(name = "drill")
 final class BackupDrillCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofHours(6);

@@ -80,7 +80,7 @@ final class BackupListCommand extends AgentCommand {
                 searched.add(catalog.target().location(""));
             } catch (IOException | AgentException e) {
                 if (!entries.isEmpty() && !global.output.isMachine()) {
-                    show(entries, spans, searched); // the local backups matter most while the others are out of reach
+                    show(entries, spans, searched); // list the backups found so far, even though this location failed
                     out().flush();
                 }
                 throw e;

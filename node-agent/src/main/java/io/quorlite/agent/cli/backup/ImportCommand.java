@@ -91,7 +91,8 @@ public final class ImportCommand extends AgentCommand {
                 steps.printDryRun("Import");
                 return ExitCode.OK;
             }
-            // Raised first, the copied keys get revisions that no client has seen. A resumed copy needs its history.
+            // Raise the revision before copying, so that the keys get revisions that no client has seen. Skip that when
+            // resuming: it compacts the history that a resumed copy needs.
             if (!target.hasUnfinishedCopy()) {
                 var unused = raiseRevisionAbove(contents.revision());
             }
@@ -118,8 +119,9 @@ public final class ImportCommand extends AgentCommand {
     }
 
     /**
-     * Raises the cluster's revision far above the source's, which clients may have left behind if the source is a file,
-     * and compacts. Returns the new revision, or empty if the cluster has not finalized an upgrade to 0.4.
+     * Raises the cluster's revision far above the source's, and compacts the history. The margin is needed because, if
+     * the source is a file, clients may have seen later revisions. Returns the new revision, or empty if the cluster
+     * has not finalized an upgrade to 0.4.
      */
     private OptionalLong raiseRevisionAbove(long sourceRevision) {
         AdminClient node = AdminClients.open(this);

@@ -125,7 +125,7 @@ record KeyPreview(
         }
     }
 
-    /** Prints the first of {@code count} keys. */
+    /** Prints {@code keys}, followed by the number of omitted keys if the total {@code count} is larger. */
     static void list(ProgressLines progress, List<String> keys, long count) {
         keys.forEach(key -> progress.say("  " + key));
         if (count > keys.size()) {

@@ -177,7 +177,8 @@ public final class RestoreCommand extends AgentCommand {
             return restoreRunning(folder);
         }
         folder.requireAccess();
-        // the process of an etcd command may be invisible, in a container
+        // a node started by the etcd command may run in a container, where its process is not visible, so check its
+        // files
         boolean launched = Files.exists(folder.etcdCommandMarker()) && Files.exists(folder.adminSocket());
         if (launched || new BackgroundProcess(folder).process().isPresent()) {
             return restoreRunning(folder);

@@ -211,7 +211,8 @@ public final class CertsCommand extends GroupCommand {
         public ExitCode execute() {
             Confirmation.ask(
                     this,
-                    name.matches("\\p{XDigit}{12,}") && name.length() != 16 // 16 digits are a node's ID
+                    name.matches("\\p{XDigit}{12,}")
+                                    && name.length() != 16 // 16 hex digits are a node ID, not a serial number
                             ? "Revoke the certificate " + name + "?"
                             : "Revoke all certificates of " + name + "?");
             String reply = AdminClients.open(this)

@@ -47,7 +47,8 @@ public final class S3Options {
     @Nullable String profile;
 
     /**
-     * Returns the settings from these options, and for the rest from the local node's configuration, if it is readable.
+     * Returns the S3 settings. Values that these options do not set come from the local node's configuration, if it is
+     * readable.
      *
      * @throws AgentException if an option or a setting is invalid
      */
@@ -69,7 +70,11 @@ public final class S3Options {
                 node.variables());
     }
 
-    /** Adds the cluster's settings of the continuous backup, unless the node has an endpoint of its own, which may be for scheduled backups. */
+    /**
+     * Applies the last known cluster-wide settings of the continuous backup to the node's configuration. Skips that if
+     * the node sets its own S3 endpoint but no continuous backup target, because the endpoint may be for scheduled
+     * backups.
+     */
     private static Configuration known(DataFolder folder, Configuration own) {
         return own.text(SettingKey.BACKUP_S3_ENDPOINT).isBlank()
                         || !own.text(SettingKey.BACKUP_CONTINUOUS_TARGET).isBlank()

@@ -162,7 +162,7 @@ public final class StatusTable {
     /** Returns a line with the voters that may fail, and the failure domains whose loss would cost the quorum. */
     private static String tolerated(ClusterStatus status) {
         if (!status.ha()) {
-            return ""; // the headline says why
+            return ""; // the summary line already explains why the cluster is not highly available
         }
         List<MemberStatus> voters = status.members().stream()
                 .filter(member -> member.isVoter() && !member.state().equals("down"))

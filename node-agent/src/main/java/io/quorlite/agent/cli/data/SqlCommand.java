@@ -92,7 +92,10 @@ public final class SqlCommand extends AgentCommand {
     @Mixin
     final BackupSource backupSource = new BackupSource();
 
-    /** Keeps {@code sql token} opening a database of that name, as in release 0.2, unless a sub-command or a help option follows. */
+    /**
+     * Makes {@code sql token} open the database named "token", as in release 0.2, unless a sub-command or a help option
+     * follows.
+     */
     public static void allowDatabaseNamedToken(CommandLine root, List<String> words) {
         int next = words.indexOf("token") + 1;
         if (next > 0 && (next == words.size() || !words.get(next).matches("create|list|revoke|-h|--help|--help-all"))) {

@@ -32,7 +32,10 @@ public final class ConfigOptions {
             if (!key.option().isEmpty() && key != SettingKey.DATA_DIR && mixin.findOption(key.option()) == null) {
                 mixin.addOption(OptionSpec.builder(key.option())
                         .paramLabel(key.valueLabel())
-                        .type(key == SettingKey.TLS_SAN ? String[].class : String.class) // an array may be repeated
+                        .type(
+                                key == SettingKey.TLS_SAN
+                                        ? String[].class
+                                        : String.class) // an array type makes the option repeatable
                         .arity("1")
                         .description(help(key))
                         .build());
@@ -41,8 +44,7 @@ public final class ConfigOptions {
     }
 
     private static String help(SettingKey key) {
-        return key.sentence()
-                + (key.defaultText().isEmpty() ? "" : " (default: " + key.defaultText() + ")") + ".";
+        return key.sentence() + (key.defaultText().isEmpty() ? "" : " (default: " + key.defaultText() + ")") + ".";
     }
 
     /**

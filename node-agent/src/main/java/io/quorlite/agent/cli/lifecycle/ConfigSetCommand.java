@@ -77,7 +77,10 @@ public final class ConfigSetCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** Keeps the role out of the file until the upgrade is finalized, because release 0.3 does not start with an unknown key. */
+    /**
+     * Throws unless the cluster version is at least 0.4. The role setting must not be written to the configuration file
+     * earlier, because release 0.3 does not start with an unknown key.
+     */
     private void requireArbitersSupported() {
         Release cluster = AdminClients.local(this).clusterStatus(timeout(CALL)).clusterRelease();
         if (cluster.compareTo(new Release(0, 4)) < 0) {
@@ -138,7 +141,10 @@ public final class ConfigSetCommand extends AgentCommand {
         return states;
     }
 
-    /** Makes the settings of the continuous backup the cluster's, even those whose value this node already had. */
+    /**
+     * Applies the continuous backup settings in {@code wanted} to the whole cluster, even if their values on this node
+     * are unchanged.
+     */
     private void share(AdminClient node, Map<SettingKey, String> wanted, Map<SettingKey, String> states) {
         List<SettingKey> keys =
                 wanted.keySet().stream().filter(SharedSettings.KEYS::contains).toList();

@@ -126,7 +126,11 @@ public final class MonitoringCommand extends GroupCommand {
                     .toList();
         }
 
-        /** Without {@code --endpoint}, this command does not need {@code --cert}, so the option is meant for Prometheus. */
+        /**
+         * Chooses Prometheus's TLS files: those in {@code own}, unless a node is too old for metrics-only certificates
+         * or {@code --cert} is given without {@code --endpoint}. In the latter case this command does not need
+         * {@code --cert}, so the option is meant for Prometheus.
+         */
         private ScrapeConfiguration.Tls tls(ClusterStatus status, ExternalDirectory own) {
             if (older(status).isEmpty() && (global.certificate == null || global.endpoint != null)) {
                 return new ScrapeConfiguration.Tls(own.caFile(), own.certificateFile(), own.keyFile(), true);

@@ -122,7 +122,10 @@ final class TopTables {
                 cut(row.user()) + " on " + row.database() + ": " + cut(row.sql())));
     }
 
-    /** Adds the resource of a prefix if the prefix does not show it, and the API server of a namespace. */
+    /**
+     * Returns a row's label. A key prefix is followed by its Kubernetes resource, unless the prefix ends with it. A
+     * namespace is followed by its API server if there are several.
+     */
     private String label(String name, @Nullable String resource, @Nullable String apiServer) {
         if (resource != null) {
             return cut(name) + (name.endsWith("/" + resource + "/") ? "" : " (" + cut(resource) + ")");

@@ -40,8 +40,9 @@ final class Endpoints {
     private static final int CONNECT_MILLIS_MAX = 5_000;
     private static final int RESPONSE_MILLIS_MAX = 60_000;
     /**
-     * The TLS handshakes per endpoint. A member closes an unauthenticated connection after ten seconds, or to admit another one. A new
-     * JVM on an overloaded host can need longer for its first handshake, because the handshake loads the TLS classes.
+     * The maximum number of TLS handshake attempts per endpoint. A member closes an unauthenticated connection after
+     * ten seconds, or earlier to admit another connection. A new JVM on an overloaded host can need longer for its
+     * first handshake, because the handshake loads the TLS classes.
      */
     private static final int HANDSHAKES_MAX = 3;
 

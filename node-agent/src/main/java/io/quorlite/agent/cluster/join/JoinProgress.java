@@ -7,7 +7,10 @@ final class JoinProgress {
     /** The time without progress after which a join counts as stalled. */
     static final long STALLED_MILLIS = 120_000;
 
-    /** The bytes that count as progress. The leader's heartbeats add up to fewer within {@link #STALLED_MILLIS}. */
+    /**
+     * The minimum number of sent bytes that counts as progress. The leader's heartbeats alone stay below this amount
+     * within {@link #STALLED_MILLIS}.
+     */
     static final long BYTES_MIN = 512 << 10;
 
     private long sentBytes = -1;
@@ -15,8 +18,8 @@ final class JoinProgress {
     private long stalledAtMillis;
 
     /**
-     * Records the node's state. Progress is a part of a snapshot, or a lag below every earlier one, so a node that
-     * cannot keep up with the cluster's writes stalls.
+     * Records the node's state. The node makes progress if it receives more of a snapshot, or if its lag reaches a new
+     * minimum. A node that cannot keep up with the cluster's writes therefore counts as stalled.
      *
      * @param totalSentBytes all bytes that the leader has sent to the node
      */

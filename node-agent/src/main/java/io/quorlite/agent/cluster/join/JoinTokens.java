@@ -197,7 +197,8 @@ public final class JoinTokens {
     }
 
     /**
-     * Returns the deletion of the oldest token that can admit no node, not even one that retries its join.
+     * Returns the change that deletes the oldest token that can no longer admit any node, not even a node that retries
+     * its join.
      *
      * @throws AgentException if there is no such token
      */

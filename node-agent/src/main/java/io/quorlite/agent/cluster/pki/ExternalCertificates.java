@@ -75,7 +75,10 @@ public final class ExternalCertificates {
         }
     }
 
-    /** Returns the certificates that are unexpired or recently expired in use, the earliest expiry first. */
+    /**
+     * Returns the unexpired external certificates, and the recently expired ones that a client may still depend on. The
+     * earliest expiry comes first.
+     */
     public List<Standing> all(Instant now) {
         CaRecords authorities = new CaRecords(records);
         List<IssuedCertificate> issued = authorities.issued().stream()

@@ -47,7 +47,7 @@ public final class ExternalIssuer {
     /**
      * Issues a certificate, and blocks until its record is committed, so that the certificate can always be revoked.
      *
-     * @param lifetime null for the lifetime of the replaced certificate, or else one year
+     * @param lifetime null for the default: the lifetime of the replaced certificate, or one year if none is replaced
      * @param location where the holder stores the key, for display
      * @param replaces the serial number of the certificate that this one renews, or null
      * @throws AgentException if the replaced certificate is revoked, the CA has expired or the limit is reached

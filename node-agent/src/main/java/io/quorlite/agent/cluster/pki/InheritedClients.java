@@ -57,7 +57,8 @@ public final class InheritedClients {
         if (records.get(IssuedCertificate.RECORDS + grant).isEmpty()) {
             return refusal;
         }
-        // An admin from 'certs issue' may share the name of the nodes' admin certificates, which have no record here.
+        // A grant for an admin from 'certs issue' may have the same name as the old nodes' admin certificates. Those
+        // must be rejected, and can be recognized because they have no record in this cluster.
         if (hasNameOfNodeAdmin(holder.role().label(), holder.name())
                 && records.get(IssuedCertificate.RECORDS + DenyList.serial(certificate))
                         .isEmpty()) {

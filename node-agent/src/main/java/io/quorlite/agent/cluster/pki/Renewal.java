@@ -209,7 +209,8 @@ final class Renewal implements AutoCloseable {
         updateTrustedCas(caRecords.trusted());
         warnOfCaExpiry();
         Set<String> decryptableCas =
-                // before renewal, because the key-encryption key was encrypted for the current certificate's key
+                // store the key-encryption keys before renewal, because they were encrypted for the current
+                // certificate's key
                 storeKeys();
         IOException failure = renew(this::isDue);
         publish(decryptableCas);

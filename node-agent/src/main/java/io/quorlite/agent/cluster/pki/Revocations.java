@@ -97,7 +97,10 @@ public final class Revocations {
                 .toList();
     }
 
-    /** Returns the change that revokes one certificate, even an expired one, which is then no longer reported. */
+    /**
+     * Returns the change that revokes one certificate. An expired certificate can be revoked too, so that it is no
+     * longer reported.
+     */
     public List<Change> ofCertificate(IssuedCertificate certificate, String reason) {
         return isRevoked(certificate.serial()) ? List.of() : List.of(of(certificate, reason));
     }

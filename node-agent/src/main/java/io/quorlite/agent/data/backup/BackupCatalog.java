@@ -40,7 +40,9 @@ public final class BackupCatalog implements AutoCloseable {
     /** The most objects whose header one listing reads; twice the most backups that a schedule keeps. */
     private static final int HEADERS_MAX = 2 * BackupSettings.KEEP_MAX;
 
-    /** Enough for the header of a backup with dozens of SQL databases. */
+    /**
+     * The size of the first read of an object. It is enough for the header of a backup with dozens of SQL databases.
+     */
     private static final int HEADER_BYTES_USUAL = 4 << 10;
 
     private static final int HEADER_BYTES_MAX = 1 << 20;
@@ -140,7 +142,7 @@ public final class BackupCatalog implements AutoCloseable {
         BackupHeader header;
         try {
             header = PackedBackup.readHeader(new ByteArrayInputStream(start), object.bytes());
-        } catch (DamagedBackupException e) { // possibly only a long header
+        } catch (DamagedBackupException e) { // the header may be intact, but longer than the bytes that were read
             start = target.readStart(object.name(), HEADER_BYTES_MAX);
             header = PackedBackup.readHeader(new ByteArrayInputStream(start), object.bytes());
         }

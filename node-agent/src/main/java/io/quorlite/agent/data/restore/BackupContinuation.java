@@ -105,7 +105,7 @@ public record BackupContinuation(
         return new BackupContinuation(Map.of(SettingKey.BACKUP_CONTINUOUS_TARGET, ""), null, reason);
     }
 
-    /** Returns the sentences that a dry run prints. */
+    /** Returns the messages that tell the operator, in a dry run, whether the continuous backup would continue. */
     public List<String> plan() {
         return target != null
                 ? List.of("Would continue the continuous backup in " + target
@@ -115,7 +115,7 @@ public record BackupContinuation(
                         : List.of("Would not continue the continuous backup, because " + whyNot + ".");
     }
 
-    /** Returns the sentences that follow a restore. */
+    /** Returns the messages that tell the operator, after a restore, whether the continuous backup continues. */
     public List<String> outcome() {
         if (target == null) {
             return whyNot.isEmpty()

@@ -62,7 +62,7 @@ public final class CaChoice {
         }
     }
 
-    /** Returns the sentences that a dry run prints. */
+    /** Returns the messages that tell the operator, in a dry run, whether the backup's CA would be kept. */
     public List<String> plan() {
         if (kept != null) {
             return List.of("Would keep the CA in the backup (" + kept.pin() + "), so clients could keep their"
@@ -73,7 +73,10 @@ public final class CaChoice {
                 : List.of("Would not use the CA in the backup, because " + whyUnused + ".");
     }
 
-    /** Returns the sentences about certificates that follow a restore. */
+    /**
+     * Returns the messages that tell the operator, after a restore, which CA the cluster has and which new certificate
+     * files are needed.
+     */
     public List<String> outcome(DataFolder folder) {
         if (kept != null) {
             return List.of(

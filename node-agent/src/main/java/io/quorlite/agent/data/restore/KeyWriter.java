@@ -33,8 +33,8 @@ public final class KeyWriter {
      * @param written the number of keys that were put or deleted
      * @param conflicts the number of keys that were skipped because another client wrote them after the comparison
      * @param tooLarge the number of keys that were skipped because they exceed the node's request limit
-     * @param conflictKeys the first of the conflicting keys
-     * @param tooLargeKeys the first of the keys that are too large
+     * @param conflictKeys up to 20 of the conflicting keys, in the order of the writes
+     * @param tooLargeKeys up to 20 of the keys that are too large, in the order of the writes
      */
     public record Outcome(
             long written, long conflicts, long tooLarge, List<String> conflictKeys, List<String> tooLargeKeys) {}

@@ -21,7 +21,10 @@ import java.sql.Statement;
 final class WriteOrder {
     private static final int NAMESPACES = 0;
 
-    /** The objects that controllers create in a new namespace. They must be written before a controller can react. */
+    /**
+     * The position in the write order of the objects that controllers create in a new namespace: the default service
+     * account and {@code kube-root-ca.crt}. They must be written before a controller can react.
+     */
     private static final int NAMESPACE_DEFAULTS = 1;
 
     private static final int OBJECTS = 2;

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalArgumentException}s with a message for the user.
  *
  * <p>An abbreviation is a fixed offset. It is accepted if the host's zone used it at that time, or if it has one common
- * meaning and was in season. {@code CET} on a summer date is rejected, because the user may mean either {@code +01:00} or
- * the local time in Berlin, and a restore that is an hour late includes the mistake that it should undo.
+ * meaning and applied at that time of year (standard or summer time). {@code CET} on a summer date is rejected, because
+ * the user may mean either {@code +01:00} or the local time in Berlin, and a restore that is an hour late includes the
+ * mistake that it should undo.
  */
 final class ZoneNames {
     /** The abbreviations with one common meaning: a region that uses them, then each abbreviation with its offset. */
@@ -78,7 +79,10 @@ final class ZoneNames {
         return Map.copyOf(meanings);
     }
 
-    /** Returns the zone that decides which date it is {@code now}. Leaves the check of an abbreviation to {@link #offset}. */
+    /**
+     * Returns the zone in which to determine the current date at the instant {@code now}. Leaves the check of an
+     * abbreviation to {@link #offset}.
+     */
     static ZoneId zone(@Nullable String name, Instant now, ZoneId host) {
         if (name == null || isAbbreviationOf(name, now.atZone(host))) {
             return host;

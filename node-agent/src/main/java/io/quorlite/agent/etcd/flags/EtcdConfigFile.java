@@ -29,7 +29,10 @@ final class EtcdConfigFile {
             EtcdFlag.GRPC_KEEPALIVE_INTERVAL.key(),
             EtcdFlag.GRPC_KEEPALIVE_TIMEOUT.key());
 
-    /** The flags of the keys in the TLS sections whose flag is not simply the key, after "peer-" for peers. */
+    /**
+     * Maps a key in a TLS section to its flag, if the two names differ. Keys of the peer section have the prefix
+     * "peer-".
+     */
     private static final Map<String, EtcdFlag> RENAMED = Map.of(
             "allowed-cn", EtcdFlag.CLIENT_CERT_ALLOWED_CN,
             "allowed-hostname", EtcdFlag.CLIENT_CERT_ALLOWED_HOSTNAME,

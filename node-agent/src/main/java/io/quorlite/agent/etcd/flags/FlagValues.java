@@ -50,7 +50,7 @@ public final class FlagValues {
         var unused = choice(EtcdFlag.INITIAL_CLUSTER_STATE, "new", "existing");
     }
 
-    /** Returns the messages about sources that were not understood or not used. */
+    /** Returns the warnings about flags, environment variables and configuration keys that were unknown or ignored. */
     public List<String> warnings() {
         return warnings;
     }

@@ -56,7 +56,10 @@ final class CompletedTakeover {
                         database));
     }
 
-    /** A {@code mv} of a restored directory lands inside {@code member} if the placeholder has come back before. */
+    /**
+     * Throws if there is an etcd database in {@code member/member}. An operator's {@code mv} of a restored directory
+     * puts it there if the node has already recreated {@code member} for the placeholder file.
+     */
     private static void requireNotNested(EtcdDirectory etcd) throws IOException {
         Path member = etcd.root().resolve("member");
         if (new EtcdDirectory(member, etcd.wal()).hasDatabase()) {

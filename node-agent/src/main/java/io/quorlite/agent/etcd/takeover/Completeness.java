@@ -96,13 +96,15 @@ final class Completeness {
         long unexamined = voters.stream()
                 .filter(id -> participants.stream().noneMatch(each -> each.id() == id))
                 .count();
-        // A sole voter finishes its requests before it stops, so it has no need for this exception.
+        // After a clean shutdown of all voters, uncommitted changes can be dropped. A sole voter does not need this
+        // rule, because it finishes its requests before it stops.
         if (voters.size() > 1
                 && unexamined == 0
                 && participants.stream().allMatch(each -> each.log().closed())) {
             return Optional.empty();
         }
-        // A leader that had not applied a membership change may have counted another quorum.
+        // If the members disagree on the voters, assume a quorum of 1: a leader that had not applied a membership
+        // change may have used a different quorum.
         boolean sameVoters =
                 participants.stream().allMatch(each -> each.voterIds().equals(voters));
         int quorum = sameVoters ? voters.size() / 2 + 1 : 1;
@@ -110,7 +112,8 @@ final class Completeness {
             return doubt("a quorum of etcd's voters has never run", RESTART);
         }
         for (Run run : member.log().changes()) {
-            // The first entry of a run is in at least as many logs as any later one.
+            // Check only the first unapplied entry of each run of changes: it is in at least as many logs as any later
+            // entry of the run.
             long index = Math.max(run.first(), source.appliedIndex() + 1);
             long holders = participants.stream()
                     .filter(each -> each.log().changes().stream().anyMatch(held -> held.contains(run.term(), index)))

@@ -29,7 +29,10 @@ record EtcdDirectory(Path root, Path wal) {
         return root.resolve("member/snap/db");
     }
 
-    /** Returns whether etcd's database exists, intact or not. The short note that k0s looks for does not count. */
+    /**
+     * Returns whether etcd's database exists, intact or not. The {@code Placeholder} text file, which replaces the
+     * database and which k0s looks for, does not count.
+     */
     boolean hasDatabase() throws IOException {
         if (!Files.isRegularFile(database())) {
             return false;

@@ -187,7 +187,10 @@ final class MemberTakeover {
         }
     }
 
-    /** Withdraws and deletes an earlier conversion. The stored state marks the files that follow as disposable. */
+    /**
+     * Withdraws this member's published plan, and deletes any database that it converted earlier. The state is stored
+     * first, which marks the files of the next conversion as safe to delete.
+     */
     private void discard() throws IOException {
         store(state.preparedFor(null));
         directory.clear();

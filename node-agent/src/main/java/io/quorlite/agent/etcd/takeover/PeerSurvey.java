@@ -27,7 +27,8 @@ final class PeerSurvey {
         Set<EtcdMember> polled = new HashSet<>();
         failures.clear();
         TakeoverRound round;
-        do { // ends, because each repetition needs a more advanced summary from one of finitely many members
+        do { // the loop terminates, because each repetition needs a more advanced summary from one of finitely many
+            // members
             for (EtcdMember member : members) {
                 if (member.id() != own.summary().id() && polled.add(member)) {
                     poll(member, own.summary().log().clusterId(), states, runningEtcd);

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The text file that stands in the place of etcd's database, {@code member/snap/db}. etcd cannot open it, and so refuses
- * to start in the directory. k0s takes the file to mean that the member has joined. While an instance is open, it puts
- * the file back if the file is deleted.
+ * The text file that stands in the place of etcd's database, {@code member/snap/db}. etcd cannot open it, and so
+ * refuses to start in the directory. k0s takes the file to mean that the member has joined. Until it is closed, a
+ * {@code Placeholder} recreates the file if the file is deleted.
  */
 public final class Placeholder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Placeholder.class);

@@ -34,7 +34,9 @@ record RetiredFiles(EtcdDirectory etcd) {
             renameEarlier();
             Path placeholder = Placeholder.prepare(etcd.root());
             retire(etcd.database());
-            Placeholder.place(placeholder, etcd.root()); // at once, so that a crash can hardly fall in between
+            Placeholder.place(
+                    placeholder,
+                    etcd.root()); // directly after the move, so that a crash is unlikely to leave neither file
         }
         for (Path file : files(snap(), SNAP_FILES)) {
             retire(file);
@@ -98,7 +100,8 @@ record RetiredFiles(EtcdDirectory etcd) {
     /**
      * Moves the retired files back, so that etcd can start.
      *
-     * @param stamp the stamp of the files at the takeover, which tells those that an interrupted call has moved back
+     * @param stamp the names, sizes and times of etcd's files at the takeover, used to recognize the WAL files that an
+     *     interrupted call has already moved back
      */
     void bringBack(String stamp) throws IOException {
         List<String> retired =
@@ -133,7 +136,9 @@ record RetiredFiles(EtcdDirectory etcd) {
         for (Path file : files(member.resolve("snap"), SNAP_FILES)) {
             DatabaseCopies.sync(Files.move(file, snap().resolve(name(file)), StandardCopyOption.REPLACE_EXISTING));
         }
-        Path database = snap().resolve("db.restored"); // the move may be a copy, which etcd must not see in part
+        Path database = snap().resolve(
+                        "db.restored"); // a temporary name: the move may be a copy, and etcd must not see a partial
+        // database
         DatabaseCopies.sync(Files.move(member.resolve("snap/db"), database, StandardCopyOption.REPLACE_EXISTING));
         DurableFile.rename(database, etcd.database());
     }

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Makes the directory of a stopped member startable by etcd again, and moves Quorlite's data aside. etcd's files come
- * first, so an interrupted run can be repeated. Holds the directory's lock until it is closed. Not thread-safe.
+ * Makes the directory of a stopped member startable by etcd again, and moves Quorlite's data aside. It puts etcd's
+ * files in place first, so an interrupted run can be repeated. Holds the directory's lock until it is closed. Not
+ * thread-safe.
  */
 public final class ReturnToEtcd implements AutoCloseable {
     private static final long ETCDUTL_MINUTES = 60;

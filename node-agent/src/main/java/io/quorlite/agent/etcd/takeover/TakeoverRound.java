@@ -124,7 +124,8 @@ record TakeoverRound(String release, TakeoverState own, Map<Long, TakeoverState>
         if (planned.isEmpty()) {
             return new StartEmpty(plan);
         }
-        // The peer saw this member prepared. A voter that starts over could vote twice, or forget committed entries.
+        // The peer started only after this member had published the same plan. Refuse if this member has lost that
+        // plan: a voter that starts over could vote twice, or forget committed entries.
         return plan.equals(own.plan())
                 ? new Start(plan)
                 : new Refuse(

@@ -277,7 +277,10 @@ public final class FileTls {
         }
     }
 
-    /** Reads a revocation list in DER or PEM form. As in etcd, a serial number counts whichever CA issued it. */
+    /**
+     * Reads a revocation list in DER or PEM form. As in etcd, a listed serial number is revoked regardless of which CA
+     * issued the certificate.
+     */
     private static Set<BigInteger> revokedSerials(Path file) throws IOException, GeneralSecurityException {
         Collection<? extends CRL> lists;
         try (InputStream in = Files.newInputStream(file)) {

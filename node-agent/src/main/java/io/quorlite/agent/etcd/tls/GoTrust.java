@@ -56,8 +56,8 @@ record GoTrust(List<X509Certificate> authorities) {
         try {
             X509CertSelector target = new X509CertSelector();
             target.setCertificate(leaf);
-            // An anchor is a name and a key. Given a version 1 certificate, the JDK would reject a leaf that outlives
-            // it.
+            // Build each trust anchor from the CA's name and key only. Given a version 1 CA certificate, the JDK would
+            // reject a leaf that expires after the CA.
             Set<TrustAnchor> anchors = authorities.stream()
                     .map(ca -> new TrustAnchor(ca.getSubjectX500Principal(), ca.getPublicKey(), null))
                     .collect(Collectors.toSet());

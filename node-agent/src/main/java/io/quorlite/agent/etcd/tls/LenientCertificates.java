@@ -70,7 +70,9 @@ final class LenientCertificates extends CertificateFactorySpi {
         if (Stream.of(chain).noneMatch(each -> each.getClass().getName().startsWith("org.bouncycastle."))) {
             return CertPathBuilder.getInstance("PKIX");
         }
-        if (Stream.of(chain).anyMatch(each -> each.getSigAlgName().startsWith("MD"))) { // the JDK rejects these itself
+        if (Stream.of(chain)
+                .anyMatch(each ->
+                        each.getSigAlgName().startsWith("MD"))) { // the JDK's own path builder rejects MD2 and MD5 too
             throw new CertificateException("a certificate is signed with MD2 or MD5");
         }
         return CertPathBuilder.getInstance("PKIX", Fallback.PROVIDER);

@@ -55,8 +55,9 @@ public record TlsVersions(List<String> protocols, List<String> cipherSuites) {
 
     private static List<String> suites(List<String> wanted) {
         List<String> available = availableSuites();
-        List<String> enabled = new ArrayList<>(
-                available.stream().filter(suite -> !suite.contains("_WITH_")).toList()); // those of TLS 1.3
+        List<String> enabled = new ArrayList<>(available.stream()
+                .filter(suite -> !suite.contains("_WITH_"))
+                .toList()); // the TLS 1.3 suites, which are always enabled
         for (String name : wanted) {
             String suite = name.endsWith("_CHACHA20_POLY1305") ? name + "_SHA256" : name; // Go's older names
             if (available.contains(suite)) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Counts the fsyncs of the last sampling steps from readings of their latency histogram. Not thread-safe. */
 final class FsyncWindow {
-    /** A bucket bound of the histogram. */
+    /** The latency above which an fsync counts as slow. It must be a bucket bound of the histogram. */
     static final int SLOW_MILLIS = 128;
 
     private final Deque<Count> steps = new ArrayDeque<>();

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * key up to and including its last slash. Does no I/O.
  */
 public final class KeyGroups {
-    /** The share of its first level that a second level needs for its own row. Smaller ones are usually IDs. */
+    /**
+     * The minimum share of its parent {@code /a/} that a prefix such as {@code /a/b/} needs to get its own row. The
+     * second level of a smaller prefix is usually an ID.
+     */
     static final double SHARE_MIN = 0.01;
 
     private final KubernetesLayout layout;
@@ -73,7 +76,10 @@ public final class KeyGroups {
         return slash < 0 ? directory : directory.substring(0, slash + 1);
     }
 
-    /** Adds each prefix below {@link #SHARE_MIN} to its first level, unless it is a Kubernetes resource. */
+    /**
+     * Merges each prefix into its first-level parent if it has less than {@link #SHARE_MIN} of that parent's total.
+     * Kubernetes resources are never merged.
+     */
     static <T> Map<Group, T> foldSmall(Map<Group, T> prefixes, BinaryOperator<T> sum, ToDoubleFunction<T> weight) {
         Map<String, Double> totals = new HashMap<>();
         prefixes.forEach(

@@ -53,7 +53,10 @@ public record NodeUsage(
                         .toList());
     }
 
-    /** Keeps the busier half of {@link #ROWS_MAX} rows as they are, and fills the other half with the parents of the rest. */
+    /**
+     * Returns at most {@link #ROWS_MAX} rows. The busiest rows fill half of that limit unchanged; the remaining rows
+     * are summed by {@code parent} to fill the other half.
+     */
     private static Map<String, Traffic> busiest(Map<Bytes, Traffic> rows, UnaryOperator<String> parent) {
         Map<String, Traffic> kept = new HashMap<>();
         rows.entrySet().stream()

@@ -41,7 +41,10 @@ public final class SpaceSurvey {
 
     private static final int PAUSE_FACTOR = 20;
     private static final long WAIT_MILLIS = 1_000;
-    /** The time after a scan is due from which the previous result is no longer shown while that scan runs. */
+    /**
+     * If a scan starts more than this long after it was due, the previous result is outdated, and is not shown while
+     * the scan runs.
+     */
     private static final long OUTDATED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Group NO_NAMESPACE = Group.of("");
@@ -90,7 +93,7 @@ public final class SpaceSurvey {
         Map<Group, SpaceUsage> firstLevels = group(servers::add, directory -> Group.of(KeyGroups.levels(directory, 1)));
         KeyGroups groups = new KeyGroups(servers.found());
         Map<Group, SpaceUsage> prefixes = group(key -> {}, groups::prefixOf);
-        if (prefixes.size() >= GROUPS_MAX) { // the prefixes that did not fit count in their first level
+        if (prefixes.size() >= GROUPS_MAX) { // count the prefixes beyond the limit under their first-level parent
             prefixes.forEach((group, used) -> firstLevels.computeIfPresent(
                     Group.of(KeyGroups.levels(group.name(), 1)), (first, all) -> without(all, used)));
             firstLevels.forEach((first, rest) -> prefixes.merge(first, rest, SpaceUsage::plus));
@@ -115,7 +118,10 @@ public final class SpaceSurvey {
                         all.bytes() - part.bytes());
     }
 
-    /** Adds up the keys by a function of their directory, which is called once for adjacent keys. */
+    /**
+     * Sums the space of all keys by group. Calls {@code groupOfDirectory} only once for adjacent keys in the same
+     * directory.
+     */
     private Map<Group, SpaceUsage> group(Consumer<Bytes> visitor, Function<String, Group> groupOfDirectory) {
         GroupedSpace<Group> space = store.spaceByGroup(
                 KeyRange.all(),

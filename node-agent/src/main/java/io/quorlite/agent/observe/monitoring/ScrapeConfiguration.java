@@ -27,7 +27,10 @@ public record ScrapeConfiguration(
 
     /** The CA certificate that Prometheus trusts, and its client certificate and key. */
     public record Tls(Path authority, Path certificate, Path key, boolean metricsOnly) {
-        /** Returns a sentence on what the key grants. */
+        /**
+         * Returns a message that tells the operator whether the client key grants admin access or only access to
+         * metrics.
+         */
         public String access() {
             return metricsOnly ? "The key can read only metrics." : "The key grants admin access to the cluster.";
         }

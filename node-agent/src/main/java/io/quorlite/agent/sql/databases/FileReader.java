@@ -31,8 +31,8 @@ final class FileReader {
     /** Copies a SQLite file into the empty file {@code target}, and returns a connection to the copy. */
     static Connection copy(Path file, Path target) throws SQLException, IOException {
         if (!hasWal(file)) {
-            // If the file is in WAL mode, no process has it open here. Open it as immutable, because SQLite would
-            // otherwise leave -wal and -shm files behind.
+            // There is no -wal file, so if the file is in WAL mode, no process has it open. In that case open it as
+            // immutable, because SQLite would otherwise leave -wal and -shm files behind.
             Connection copy = copied(uri(file, DatabaseFiles.isWalMode(file) ? "immutable=1" : "mode=ro"), target);
             if (!hasWal(file)) {
                 return copy;

@@ -36,7 +36,10 @@ final class ImportTarget implements AutoCloseable {
     /** The SQLStates with which a node of 0.2 (a syntax error) and a cluster that is not finalized (a refusal) reject an upload. */
     private static final Set<String> NO_UPLOAD = Set.of("42000", "0A500");
 
-    /** Fits into a gRPC message even if the node has the lowest {@code requests.maxBytes}. */
+    /**
+     * The size of an upload chunk. A chunk fits into a gRPC message even if the node has the lowest
+     * {@code requests.maxBytes}.
+     */
     private static final int CHUNK_BYTES = 512 << 10;
 
     /** The number of times that an interrupted upload restarts the retry timeout. A single attempt can take longer than that timeout. */

@@ -13,7 +13,7 @@ final class CsvContent {
     private final ImportOptions options;
     private final CsvReader rows;
     private final CsvColumns columns;
-    private @Nullable CsvRow first; // until it is returned; null if it is the header
+    private @Nullable CsvRow first; // the first row, until next() returns it; null if that row is the header
     private long lastLine;
     private long count;
     private long shorter;
@@ -57,7 +57,10 @@ final class CsvContent {
         }
     }
 
-    /** Returns whether the first row may be data although the user has not said so, as in {@code sqlite3}. */
+    /**
+     * Returns whether the first row may be data instead of a header, as in {@code sqlite3}: the table exists, and the
+     * user has skipped lines or named a file format.
+     */
     private static boolean mayBeData(ImportOptions options, List<String> stored) {
         return !stored.isEmpty() && (options.skip() > 0 || options.dialect() != ImportOptions.Dialect.DETECTED);
     }

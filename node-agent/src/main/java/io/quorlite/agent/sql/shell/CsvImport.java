@@ -160,7 +160,10 @@ final class CsvImport {
         }
     }
 
-    /** Throws if another import has replaced the staging table, which it cannot tell from that of a killed import. */
+    /**
+     * Throws if a concurrent import has replaced the staging table. That can happen because an import cannot
+     * distinguish a staging table in use from one that a killed import left.
+     */
     private void requireOwn(String staging, CsvContent content, ImportOptions options) throws SQLException {
         if (Long.parseLong(catalog.texts("SELECT count(*) FROM " + staging).get(0)) != content.count()) {
             throw new AgentException(

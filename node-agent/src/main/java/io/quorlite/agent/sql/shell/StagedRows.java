@@ -69,7 +69,10 @@ record StagedRows(Transactions transactions, ImportOptions options, String stagi
         return bad > lastLine ? OptionalLong.empty() : OptionalLong.of(bad);
     }
 
-    /** Returns whether appending the rows up to a line fails with {@code message}. Throws if the attempt shows nothing. */
+    /**
+     * Returns whether appending the rows up to a line fails with {@code message}. Rethrows any other error except a
+     * foreign key violation, because the attempt is then inconclusive.
+     */
     private boolean fails(String message, long lastLine, Transactions.Work prepare) throws SQLException, IOException {
         try {
             transactions.tentatively(() -> {

@@ -53,7 +53,7 @@ final class TextLines implements Closeable {
     private int limit;
     private boolean ended;
     private @Nullable Charset charset; // null while all lines were ASCII
-    private int unitBytes; // of one code unit; 0 before the first line
+    private int unitBytes; // the size of one code unit of the encoding; 0 before the first line
     private int line;
 
     /** @param source the name of the input in error messages */

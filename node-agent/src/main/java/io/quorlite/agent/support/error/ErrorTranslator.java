@@ -38,8 +38,8 @@ public final class ErrorTranslator {
                 return ExitCode.CORRUPTION;
             }
             if (cause instanceof DiskFullException || cause instanceof InsufficientSpaceException) {
-                // the service manager restarts on this code, and the node can then use the disk space that it had
-                // reserved
+                // the service manager restarts the node on this exit code, and the node can then use the disk space
+                // that it had reserved
                 return ExitCode.NO_SPACE;
             }
             if (cause instanceof VersionSkewException) {

@@ -13,8 +13,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A message on the gRPC stream of a remote SQL session, or one chunk of a large message. The server's form; the
- * driver writes the same bytes without gRPC's classes.
+ * A message on the gRPC stream of a remote SQL session, or one chunk of a large message. Only the server uses this
+ * class; the driver writes the same bytes without gRPC's classes.
  *
  * @param number the request number that the client assigns; the response has the same number
  * @param more whether another chunk of the same message follows

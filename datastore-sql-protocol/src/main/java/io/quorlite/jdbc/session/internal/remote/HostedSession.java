@@ -278,8 +278,8 @@ final class HostedSession {
 
     /**
      * Closes a cursor in the background, so that its resources are not held until the client's next call. Does nothing
-     * while a call is running. The cursor is still closed then, because the client repeats the close request in its
-     * next call.
+     * while a call is running. The cursor is closed later in that case, because the client repeats the close request in
+     * its next call.
      */
     synchronized void discard(long cursor) {
         if (running || closed || cursorsToClose.size() >= CURSORS_TO_CLOSE_MAX) {

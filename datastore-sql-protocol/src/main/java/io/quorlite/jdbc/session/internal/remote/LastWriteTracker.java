@@ -17,7 +17,10 @@ public final class LastWriteTracker {
     private boolean rowidForgotten;
     private boolean changesForgotten;
 
-    /** Returns a tracker for a session that replaces one whose writes are not known. */
+    /**
+     * Returns a tracker that treats {@code last_insert_rowid()} and {@code changes()} as lost, for a session that
+     * replaces an earlier session whose writes are not known.
+     */
     public static LastWriteTracker afterUnknownWrites() {
         LastWriteTracker tracker = new LastWriteTracker();
         tracker.rowidForgotten = true;

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * The server that runs the SQL sessions of remote clients. Calls run on the server's own threads, which are started on
- * demand and exit when idle, or on a thread that the client's connection lends. Thread-safe.
+ * demand and exit when idle, or on the thread of the client's connection, if that connection offers one. Thread-safe.
  */
 public final class SessionHost implements AutoCloseable {
     private static final long THREAD_IDLE_SECONDS = 10;
@@ -119,7 +119,7 @@ public final class SessionHost implements AutoCloseable {
                 borrowed.remove(Thread.currentThread());
                 borrowed.notifyAll();
             }
-            Thread.interrupted(); // an interrupt was meant for the call, not for the connection
+            Thread.interrupted(); // clear the flag: any interrupt was meant for the call, not for the connection
         }
     }
 

@@ -19,7 +19,10 @@ final class SessionResponse {
     static final int IN_TRANSACTION = 1;
     static final int FAILED = 2;
 
-    /** The session has TEMP objects or changed settings. Release 0.2 neither sets nor reads this flag and the next. */
+    /**
+     * The session has TEMP objects or changed settings. Release 0.2 neither sets nor reads this flag or
+     * {@code CONNECTION_STATE_LOST}.
+     */
     static final int CONNECTION_STATE = 4;
 
     /** The session has lost its TEMP objects or settings, and is unusable. */

@@ -8,7 +8,10 @@ interface BackupClock {
     /** Returns a clock that cannot be set, with an arbitrary origin. */
     long steadyMillis();
 
-    /** Returns the host's clocks. The steady one must be read every few seconds: it skips a longer leap, as after a suspend or a faulty timer. */
+    /**
+     * Returns the host's clocks. Call {@code steadyMillis} every few seconds: it does not count a jump of more than a
+     * minute between two calls, as after a suspend or a faulty timer.
+     */
     static BackupClock ofHost() {
         return new BackupClock() {
             private static final long LEAP_NANOS = 60_000_000_000L;

@@ -64,7 +64,10 @@ record BackupContext(
         return runningOffset.get() + clock.steadyMillis();
     }
 
-    /** Returns the effect of a successful operation on a timeline, which is void if the cluster has moved to another one meanwhile. */
+    /**
+     * Returns the state update that records a successful operation on the timeline {@code own}. The update does nothing
+     * if the cluster has moved to another timeline meanwhile.
+     */
     UnaryOperator<UploadState> effect(TimelineClaim.Own own, UnaryOperator<Progress> change) {
         return state -> {
             Progress progress = state.progress();

@@ -9,8 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's encryption key for the continuous backup. It follows the passphrase file until it has matched the target, and then stays the same,
- * because a timeline has one passphrase. Thread-safe.
+ * A node's encryption key for the continuous backup. The passphrase file is read again on each use until its passphrase
+ * has matched that of the backup target. The key then stays the same, because a timeline has one passphrase.
+ * Thread-safe.
  */
 final class BackupKey {
     private final @Nullable Path file;
@@ -35,7 +36,7 @@ final class BackupKey {
     }
 
     /** Notes that {@code used} has the target's passphrase. */
-    @SuppressWarnings("ReferenceEquality") // the file may have changed since
+    @SuppressWarnings("ReferenceEquality") // the passphrase file may have changed since the caller got its envelope
     synchronized void matches(Envelope used) {
         matched |= used == envelope;
     }

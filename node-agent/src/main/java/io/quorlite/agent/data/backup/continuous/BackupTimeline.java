@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * No object is ever overwritten. Methods take and return names without the timeline's folder. Thread-safe.
  */
 record BackupTimeline(BackupTarget target, int number) {
-    /** The folder of small objects that are named after an uploaded entry, and so reveal the loss of the newest segments. */
+    /**
+     * The folder of head objects: small objects that are each named after the index of an uploaded log entry. They let
+     * a restore detect that the newest segments are missing.
+     */
     static final String HEADS = "heads/";
 
     /** The folder of small objects whose names describe a {@link ClockBreak}. */
@@ -210,7 +213,10 @@ record BackupTimeline(BackupTarget target, int number) {
                 + (one.stepped() ? "-step" : ""));
     }
 
-    /** Stores an object whose name says everything. Some servers mistake an empty object for a folder. */
+    /**
+     * Stores an object whose only information is its name. The content is a newline, because some servers mistake an
+     * empty object for a folder.
+     */
     private void putNamed(String name) throws IOException {
         var unused = target.putIfAbsent(key(name), new byte[] {'\n'});
     }
@@ -226,7 +232,7 @@ record BackupTimeline(BackupTarget target, int number) {
         }
     }
 
-    /** Returns the names in a folder that consist of a log index from {@code index} on. */
+    /** Returns the names of the objects in a folder that are named after a log index of at least {@code index}. */
     List<String> names(String folder, long index) throws IOException {
         List<String> names = new ArrayList<>();
         scan(folder, index, object -> !INDEXED.matcher(object.name()).matches() || names.add(object.name()));

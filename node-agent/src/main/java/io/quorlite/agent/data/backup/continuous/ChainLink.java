@@ -53,7 +53,10 @@ record ChainLink(long firstIndex, long lastIndex, long millis, long revision) {
                         Locale.ROOT, "%018d-%s-r%d", lastIndex, TIME.format(Instant.ofEpochMilli(millis)), revision);
     }
 
-    /** Returns the context of the envelope of an object that begins with the entry {@code firstIndex}, which binds the object to its place. */
+    /**
+     * Returns the {@code Envelope} context for an object that begins with the log entry {@code firstIndex}. The context
+     * binds the object to that log position, so that the object fails verification at any other.
+     */
     static String context(long firstIndex) {
         return firstIndex == 0 ? BASES : segmentPrefix(firstIndex);
     }

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the part of a backup to which a time refers. A <em>run</em> is a range of log entries whose times come from one clock, and never decrease.
- * A wrong clock makes a run of its own, so it spoils only the times that it claims and the times at which it was in use. Does no I/O.
+ * Finds the part of a backup to which a time refers. A <em>run</em> is a range of log entries whose times come from one
+ * clock, and never decrease. The entries from a wrong clock form a separate run, so that clock affects only restores to
+ * the times that it reported and to the real times at which it was in use. Does no I/O.
  */
 final class ClockRuns {
     /** A time before 2020 comes from a clock that was never set. */
@@ -64,7 +65,7 @@ final class ClockRuns {
         if (covering.size() == 1) {
             Run found = covering.get(0);
             for (int i = 1; i < runs.size(); i++) {
-                // the cluster of another timeline was only pausing at that time
+                // the time is ambiguous if it also falls into a pause between two runs of another timeline
                 Run next = runs.get(i);
                 if (next.continues
                         && next.timeline != found.timeline

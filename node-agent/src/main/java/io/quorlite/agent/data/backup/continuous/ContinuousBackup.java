@@ -247,7 +247,11 @@ public final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    /** Frees the role of the uploader if the backup is off here, so that the status shows that. A node that is gone cannot do so itself. */
+    /**
+     * Clears the uploader role if the continuous backup is off on this node, so that the status shows the backup as
+     * off. If it is off for the whole cluster, also clears another node's role, because a node that is gone cannot
+     * clear its own.
+     */
     private void release() throws InterruptedException {
         Optional<SystemRecord> stored = store.system().get(UploadState.RECORD);
         UploadState state = UploadState.of(stored);

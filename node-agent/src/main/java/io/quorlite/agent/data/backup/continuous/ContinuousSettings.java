@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param retention how far back a restore must be possible
  * @param passphraseFile the file with the encryption passphrase; null for no encryption
  * @param drill the time between two restore drills; null for none
- * @param continues the ID of a history after whose timeline this cluster may begin a new one; empty for none
+ * @param continues the history ID (Raft log ID) of an earlier cluster, whose backup this cluster may continue with a
+ *     new timeline; empty for none
  */
 public record ContinuousSettings(
         String target,

@@ -26,7 +26,10 @@ final class NodeCheck {
     /** The start of the names of the system records, which end with a member's ID. */
     static final String RECORDS = "backup/problem/";
 
-    /** A larger difference from the leader's clock is reported. It is well above the lag of a busy follower. */
+    /**
+     * The largest difference between this node's clock and the leader's that is not reported. The limit is well above
+     * the lag of a busy follower.
+     */
     private static final Duration SKEW_MAX = Duration.ofSeconds(30);
 
     private final BackupContext context;
@@ -36,7 +39,7 @@ final class NodeCheck {
     private long checkNanos = System.nanoTime();
     private boolean checked;
     private CompletableFuture<?> publishing = CompletableFuture.completedFuture(null);
-    private UploadState result = UploadState.fresh(); // only its failure matters
+    private UploadState result = UploadState.fresh(); // only the failure recorded in this state is used
 
     NodeCheck(BackupContext context, ExecutorService threads) {
         this.context = context;

@@ -32,7 +32,7 @@ final class Pruner {
     private static final long MERGED_BYTES_MAX = 16 << 20;
     private static final int MERGED_SEGMENTS_MAX = 1_000;
 
-    /** Fewer segments are not worth the requests. */
+    /** The minimum number of segments in one merge. Merging fewer is not worth the requests to the target. */
     private static final int MERGED_SEGMENTS_MIN = 4;
 
     /** The limit for the segments that one call lists for merging. It covers more than a day, and keeps a backlog from delaying base backups. */
@@ -99,7 +99,10 @@ final class Pruner {
         deleteSegments(timeline, batch, !expiredBases.isEmpty());
     }
 
-    /** Segments from before the first base backup are useless at any age, and an object lock may still hold them. */
+    /**
+     * Deletes segments and clears {@code names}. Ignores a failure unless they have expired: segments from before the
+     * first base backup are useless at any age, but an S3 object lock may still protect them.
+     */
     private static void deleteSegments(BackupTimeline timeline, List<String> names, boolean expired)
             throws IOException {
         if (expired) {
@@ -110,7 +113,10 @@ final class Pruner {
         names.clear();
     }
 
-    /** Deletes redundant objects that have not expired. A target that refuses keeps them until they expire. */
+    /**
+     * Deletes redundant objects that have not expired. If the target rejects the deletion, the objects stay until they
+     * expire.
+     */
     private static void deleteIfAllowed(BackupTimeline timeline, List<String> names) throws InterruptedIOException {
         try {
             timeline.delete(names);

@@ -50,8 +50,9 @@ public final class Recovery {
      * @param millis the time of the last change in the backup
      * @param segments the number of segments that were replayed
      * @param isEnd whether the timeline has no later change
-     * @param uncertainty how long before the wanted time an omitted change may have been committed; null if the point is no time, or if the
-     *     first omitted change has only the time at which an uploader applied it
+     * @param uncertainty how long before the wanted time an omitted change may have been committed; null if the
+     *     recovery point is not given as a time, or if the first omitted change has only the time at which an uploader
+     *     applied it
      * @param history the ID of the timeline's Raft log
      * @param settings the cluster's settings of the continuous backup at that point
      * @param nodes the number of nodes that had those settings; 0 in a backup of release 0.3
@@ -240,7 +241,10 @@ public final class Recovery {
                 : begun.isEmpty() ? restorable().get(0) : begun.get(begun.size() - 1);
     }
 
-    /** Returns the newest timeline, unless the cluster of an older one went on writing, as after a trial restore beside a running cluster. */
+    /**
+     * Returns the newest timeline. Throws if an older timeline has a change from after the newest one began, as after a
+     * trial restore beside a running cluster.
+     */
     private Listed chooseLatest() {
         requireNewestHasBase();
         Listed newest = timelines.get(timelines.size() - 1);

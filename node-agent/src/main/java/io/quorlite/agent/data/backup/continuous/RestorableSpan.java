@@ -67,7 +67,7 @@ public record RestorableSpan(
             } catch (PassphraseRequiredException e) {
                 return new Label("", true);
             } catch (DamagedBackupException | NoSuchFileException e) {
-                return new Label("", false); // a listing does not verify
+                return new Label("", false); // list the range anyway: a listing does not verify the backup
             }
         }
     }

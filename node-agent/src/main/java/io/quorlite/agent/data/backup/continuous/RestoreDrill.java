@@ -49,7 +49,10 @@ public final class RestoreDrill {
     private static final Duration UPLOAD_WAIT = Duration.ofMinutes(1);
     private static final int HASH_ATTEMPTS_MAX = 5;
 
-    /** The replayed databases, the backup file that is made from them, and their growth. */
+    /**
+     * The disk space that a drill needs, as a multiple of the data's size: for the replayed databases, the backup file
+     * that is made from them, and their growth.
+     */
     private static final int COPIES = 3;
 
     private static final long SPARE_BYTES = 1L << 30;
@@ -304,7 +307,10 @@ public final class RestoreDrill {
         return new AgentException(ExitCode.CORRUPTION, "DAMAGED_BACKUP", message, "");
     }
 
-    /** Fails a drill that a restore would survive only through a workaround, and ends the drill of a stopping node. */
+    /**
+     * A listener that fails the drill if the restore has to work around a problem, and cancels the drill if the node is
+     * stopping.
+     */
     private static final class FailOnWarning implements Recovery.Listener {
         @Override
         public void step(String text, long done, long total) {

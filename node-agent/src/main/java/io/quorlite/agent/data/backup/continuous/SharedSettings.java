@@ -42,7 +42,10 @@ public record SharedSettings(Map<String, String> values, Set<String> decided) {
     /** The settings of a cluster that has no record. */
     public static final SharedSettings NONE = new SharedSettings(Map.of(), Set.of());
 
-    /** The keys that describe a host rather than the backup. A node's own value always counts, and the cluster's is the default. */
+    /**
+     * The keys that describe a host rather than the backup. A node's own value always takes precedence, and the
+     * cluster's value is the default.
+     */
     private static final Set<SettingKey> OF_HOST = Set.of(
             SettingKey.BACKUP_PASSPHRASE_FILE,
             SettingKey.BACKUP_S3_CA_FILE,
@@ -135,7 +138,8 @@ public record SharedSettings(Map<String, String> values, Set<String> decided) {
         boolean moves = changed.contains(TARGET)
                 && !own.text(TARGET).isEmpty()
                 && !own.text(TARGET).equals(text(TARGET));
-        // a path that is corrected on a node that has only joined must not reach the other nodes
+        // A node's host-specific settings, such as file paths, reach the other nodes only if the node sets a new target
+        // or has the cluster's target in its own configuration.
         boolean ownsPaths = moves || own.text(TARGET).equals(text(TARGET));
         Map<String, String> nextValues = new TreeMap<>(values);
         Set<String> nextDecided = new TreeSet<>(decided);

@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** A private file in a node's staging directory, which is deleted on close. An object is written there first, so that a slow target holds nothing up. */
+/**
+ * A private file in a node's staging directory, which is deleted on close. A backup object is written to this file
+ * before its upload, so that a slow target does not block the writing.
+ */
 record StagedFile(Path path) implements Closeable {
     static StagedFile in(Path staging) throws IOException {
         Path path = staging.resolve("continuous-" + UUID.randomUUID());

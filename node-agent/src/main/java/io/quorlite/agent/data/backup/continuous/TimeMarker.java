@@ -4,7 +4,10 @@ import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.system.SystemTxn;
 import java.util.concurrent.CompletableFuture;
 
-/** Writes the time marks to the log while this member leads. Confined to the thread of the {@link UploadLoop}. */
+/**
+ * Commits time marks while this member is the leader. A time mark is a system record that adds the times of changes, by
+ * the leader's clock, to the Raft log. Confined to the thread of the {@link UploadLoop}.
+ */
 final class TimeMarker {
     private final BackupContext context;
     private CompletableFuture<?> committing = CompletableFuture.completedFuture(null);

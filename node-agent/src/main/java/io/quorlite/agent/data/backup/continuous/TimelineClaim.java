@@ -127,7 +127,8 @@ final class TimelineClaim {
         } catch (WrongPassphraseException | PassphraseRequiredException | NotEncryptedException e) {
             throw otherPassphrase("is not encrypted with this node's passphrase");
         }
-        // with its former ID the chain continues, and otherwise it starts again with a base backup
+        // if the new marker gets the timeline's former ID, the chain continues; a new ID starts a new chain with a base
+        // backup
         boolean sameChain = progress != null
                 && progress.base() != null
                 && link.isBase()
@@ -168,7 +169,10 @@ final class TimelineClaim {
         }
     }
 
-    /** Rejects another passphrase than the target's, because no single passphrase could then restore a chain. */
+    /**
+     * Throws if this node's passphrase differs from the target's, because no single passphrase could restore a chain
+     * that was written with both.
+     */
     private Envelope requireSamePassphrase(TargetMarker marker) throws IOException {
         Envelope envelope = key.envelope();
         if (marker.encrypted() != envelope.encrypts()) {

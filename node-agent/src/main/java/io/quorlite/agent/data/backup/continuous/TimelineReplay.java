@@ -27,10 +27,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Replays one timeline to one point, and works around the missing and corrupt objects that it can. Used once, by one thread. */
 final class TimelineReplay {
-    /** The precision of the leader's times. */
+    /**
+     * The precision of the commit times that the leader records, and so the smallest uncertainty that a restore
+     * reports.
+     */
     private static final Duration PRECISION = Duration.ofMillis(100);
 
-    /** The largest uncertainty with which a time is restored. It covers an election under load. */
+    /**
+     * A restore to a time fails if an omitted change may have been committed more than this long before that time. The
+     * limit covers an election under load.
+     */
     private static final Duration UNCERTAINTY_MAX = Duration.ofSeconds(5);
 
     private final BackupTimeline timeline;
@@ -116,12 +122,13 @@ final class TimelineReplay {
                     && (!point.isTime()
                             || base.lastIndex() > point.lastIndex()
                             || base.millis() <= options.clock().millis())) {
-                firstLater = base; // but not a base backup from the future, whose time says nothing
+                firstLater = base; // the condition skips a base backup dated in the future, whose time is unreliable
                 listedToIndex = base.lastIndex();
             }
         }
         Collections.reverse(usable);
-        // such a base backup has the right keys, but its SQL databases may be from a later moment of that revision
+        // A base backup at exactly the wanted revision comes last: it has the right keys, but its SQL databases may be
+        // from a later moment of that revision.
         bases.stream().filter(base -> base.revision() == point.revision()).forEach(usable::add);
         return usable;
     }
@@ -158,7 +165,8 @@ final class TimelineReplay {
         for (int listing = 0;
                 listing < 2 && !reached && (listing == 0 || replay.appliedIndex() < lastIndex);
                 listing++) {
-            lastIndex = timeline.headAfter(base.lastIndex()); // before the listing, which then includes that segment
+            lastIndex = timeline.headAfter(
+                    base.lastIndex()); // read the head first, so that the listing includes the segment with that entry
             chains = timeline.chainsFrom(bases, base, listedToIndex);
             lastIndex = Math.max(lastIndex, chains.lastIndex());
             reached = follow(replay, work) || (!point.isRevision() && replay.appliedIndex() >= listedToIndex);
@@ -195,7 +203,8 @@ final class TimelineReplay {
                 omitted = null;
             }
             if (!stoppedAtPoint) {
-                unusable.add(last); // it is corrupt or used up; another segment may have the same entries
+                unusable.add(
+                        last); // this segment is corrupt or fully applied; another segment may have the same entries
             } else {
                 Omitted next = replay.omitted();
                 if (next == null) {
@@ -236,7 +245,10 @@ final class TimelineReplay {
         return segment;
     }
 
-    /** Replays the used segments again, to their ends, because the point came before the first hash in the last one. */
+    /**
+     * Verifies the last used segment by replaying all used segments again, to their ends. This is needed if the
+     * recovery point came before the first state hash in that segment.
+     */
     private void verifyLastSegment(ChainLink base, Path work) throws IOException {
         try (ChangeReplay replay = load(base, work);
                 SegmentDownloads downloads = new SegmentDownloads(this::open, used, work)) {

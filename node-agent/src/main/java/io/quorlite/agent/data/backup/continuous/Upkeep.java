@@ -26,7 +26,8 @@ public record Upkeep(int timeline, long mergedIndex, List<Age> ages) {
         long expired = expiredIndex(runningMillis, retention);
         kept.removeIf(age -> age.index < expired);
         if (kept.size() > 2 * STEPS) {
-            kept.remove(1); // after the retention was raised; dropping an age only delays a deletion
+            kept.remove(1); // the list gets this long after the retention was raised; dropping an entry only delays a
+            // deletion
         }
         return new Upkeep(timeline, mergedIndex, kept);
     }

@@ -65,7 +65,7 @@ final class UploadLoop {
 
     private volatile boolean caughtUp;
     private long seenVersion = -1;
-    private long workNanos; // since when the record has not changed although work remains
+    private long workNanos; // the time since which the published UploadState has not changed although work remains
     private long leaveToOthersNanos =
             System.nanoTime(); // until when this member does not take over, after its own failure
 
@@ -198,7 +198,7 @@ final class UploadLoop {
         boolean vacant = holder == null || !candidates.contains(holder.member());
         boolean hasLog = progress == null || candidates.size() == 1 || feed.canContinueAfter(progress.uploadedIndex());
         if (hasLog && shared.isUploadedBy(self.member())) {
-            return true; // this node was restarted
+            return true; // the state still names this member as the uploader, so it resumes after a restart
         }
         boolean workRemains = vacant
                 || progress == null
@@ -230,7 +230,8 @@ final class UploadLoop {
         if (shared.failures().isEmpty()) {
             log.info("this node now uploads the continuous backup target={}", self.target());
         }
-        // the other tasks report their errors again, whereas a segment's error stays until a segment has succeeded
+        // Clear the errors of base backups, CA uploads and pruning, which report them again if they persist. A
+        // segment's error stays until a segment upload has succeeded.
         own = shared.withUploader(self)
                 .withFailure(Task.BASE, null)
                 .withFailure(Task.CA, null)
@@ -265,7 +266,8 @@ final class UploadLoop {
         if (progress != null && !stopping) {
             startUpkeep(state, progress, now);
         }
-        // the record shows only changes that have waited longer than usual, or every change would cause one more write
+        // Publish a pending change only if its upload is overdue. Otherwise every change would cause one more write of
+        // the state record.
         long since = pending.isPresent() ? feed.appliedMillis(pending.getAsLong()) : 0;
         boolean overdue = pending.isPresent()
                 && context.clock().millis() - since > 2 * timing.interval().toMillis();
@@ -298,7 +300,8 @@ final class UploadLoop {
             }
         }
         if (bases.isRunning() || pruning.isRunning()) {
-            return; // a listing that misses the newest base backup would cause another one
+            return; // never run both at once: if pruning's listing missed the newest base backup, another base backup
+            // would be taken
         }
         if (segments.hasSucceeded()
                 && bases.isReady(now)

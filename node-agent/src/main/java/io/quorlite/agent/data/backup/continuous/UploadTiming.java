@@ -33,7 +33,8 @@ record UploadTiming(Duration interval, Duration retention) {
     }
 
     /**
-     * Returns how long a member watches work remain undone before it takes over: 7 s by default, and 1 s more for each rank.
+     * Returns how long uploads may stay pending without progress before a member takes over as the uploader: 7 s by
+     * default, and 1 s more for each rank.
      *
      * @param rank the member's place among the candidates other than the uploader, from 0
      * @param hasLog whether the member's log still has the entries that are not uploaded; if not, other members go first

@@ -43,10 +43,11 @@ final class Uploader {
     private volatile long checkedMillis;
     private volatile long checkedSteadyMillis;
 
-    // confined to the segments' job
+    // the following fields are used only by the job that uploads segments
     private @Nullable TargetMarker verified;
-    private long continuesAfter = -1; // the end of this member's latest upload; -1 if that failed
-    private long checkedIndex; // the timeline had no foreign segment up to here
+    private long continuesAfter =
+            -1; // the last log index that this member's latest upload reached; -1 if the upload failed
+    private long checkedIndex; // up to this log index, the timeline had no segment from another history
     private final Set<ChainLink> known = new HashSet<>(); // the segments after checkedIndex that this member wrote
 
     /** @param clusterCa exports the cluster's CA */
@@ -65,7 +66,10 @@ final class Uploader {
         return headMissing;
     }
 
-    /** The wall clock counts too, because only that clock reveals a virtual machine that was rolled back with its memory. */
+    /**
+     * Returns whether it is time to compare the timeline with the log again. Checks the wall clock as well as the
+     * steady clock, because only the wall clock reveals a virtual machine that was rolled back with its memory.
+     */
     private boolean isCheckDue() {
         long pause = context.timing().headInterval().toMillis();
         return context.clock().steadyMillis() - checkedSteadyMillis >= pause
@@ -149,8 +153,9 @@ final class Uploader {
     }
 
     /**
-     * Compares the segments that this member did not write and the state does not mention with the log, and returns them. Indexes alone cannot tell a
-     * rolled-back cluster that has written again from the original.
+     * Finds the segments that this member did not write and the upload state does not mention, checks them against the
+     * Raft log, and returns them. Indexes alone cannot tell a rolled-back cluster that has written again from the
+     * original.
      */
     private List<ChainLink> requireSameHistory(
             BackupTimeline timeline, @Nullable Progress same, boolean resumed, boolean newTarget) throws IOException {
@@ -286,7 +291,9 @@ final class Uploader {
                 return null;
             }
             for (ClockBreak one : written.breaks()) {
-                timeline.put(one); // first, because a restore would misread the times without it
+                timeline.put(
+                        one); // store clock breaks before the object, because a restore would misread its times without
+                // them
             }
             ChainLink link = new ChainLink(firstIndex, written.lastIndex(), written.millis(), written.revision());
             String key = timeline.key(link.name());

@@ -80,7 +80,10 @@ final class EnvelopeCipher {
         return derivations;
     }
 
-    /** Makes the first key that was read the writing key, so that all writers of a target share one key, which a reader derives once. */
+    /**
+     * Uses a key that was derived for reading as the writing key, if there is no writing key yet. All writers of a
+     * target thus share one key, which a reader derives only once.
+     */
     private synchronized void adopt(DerivedKey key) {
         if (writingKey == null && key.header().iterations() == iterations) {
             writingKey = key;

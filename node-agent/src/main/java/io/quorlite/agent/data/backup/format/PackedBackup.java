@@ -49,7 +49,10 @@ public final class PackedBackup {
         write(plain, file, packing, Envelope.of(packing.passphrase()), throttle);
     }
 
-    /** Writes a backup with an envelope that has the passphrase of {@code packing}, and may already have its key. */
+    /**
+     * Writes a backup with the caller's {@code envelope}, which may already have derived its key. The envelope must
+     * have the passphrase of {@code packing}.
+     */
     public static void write(Path plain, Path file, Packing packing, Envelope envelope, Throttle throttle)
             throws IOException {
         if (envelope.encrypts() != (packing.passphrase() != null)) {

@@ -113,7 +113,7 @@ public enum SnapshotArchive {
         InputStream neverEmpty = new FilterInputStream(source) {
             @Override
             public int available() {
-                return 1; // otherwise the JDK may stop after the first member of a file that has several
+                return 1; // otherwise GZIPInputStream may stop after the first of several concatenated gzip members
             }
         };
         try {

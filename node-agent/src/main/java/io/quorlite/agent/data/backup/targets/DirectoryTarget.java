@@ -173,7 +173,10 @@ final class DirectoryTarget implements BackupTarget {
         }
     }
 
-    /** A link fails atomically if the name is taken. Without hard links, as on SMB, the check precedes the rename. */
+    /**
+     * Gives a file the name {@code to}, and throws if that name is taken. A hard link does this atomically. Without
+     * hard links, as on SMB, the check and the rename are separate steps.
+     */
     private static void linkOrMove(Path from, Path to) throws IOException {
         try {
             Files.createLink(to, from);

@@ -15,7 +15,10 @@ final class S3Proxies {
 
     private S3Proxies() {}
 
-    /** Returns the configured proxy, or else that of the variables, which never applies to a loopback address. */
+    /**
+     * Returns the configured proxy, or else the proxy in the environment variables, such as {@code HTTPS_PROXY}. The
+     * variables never apply to a loopback address.
+     */
     static Optional<URI> select(S3Settings settings, URI endpoint) throws TargetException {
         if (settings.proxy() != null) {
             return Optional.of(settings.proxy());

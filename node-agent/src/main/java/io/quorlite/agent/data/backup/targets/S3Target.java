@@ -51,7 +51,10 @@ final class S3Target implements BackupTarget {
         this.limits = limits;
     }
 
-    /** Returns the interface, so that the JVM can verify a caller without loading this class and the SDK. */
+    /**
+     * Creates a target. The return type is the interface, so that the JVM can verify a caller's bytecode without
+     * loading this class and the SDK.
+     */
     static BackupTarget open(S3Location root, S3Settings settings, S3Limits limits) {
         return new S3Target(root, settings, limits);
     }

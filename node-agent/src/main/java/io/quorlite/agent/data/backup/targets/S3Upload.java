@@ -116,7 +116,8 @@ final class S3Upload {
 
     /**
      * Uploads an object unless its key is taken. The caller has checked that the key was free, because some servers
-     * ignore the condition. On a server that rejects the condition, two simultaneous calls can both succeed.
+     * ignore the condition of a conditional PUT. On a server that rejects conditional PUTs, two simultaneous calls can
+     * both succeed.
      */
     boolean sendIfAbsent(byte[] content) throws IOException {
         String md5 = md5(new ByteArrayInputStream(content), content.length);

@@ -135,7 +135,10 @@ final class WatchedHttpClient implements SdkHttpClient {
             request.abort();
         }
 
-        /** The client reads more of a request's body only after the socket has accepted the previous bytes. */
+        /**
+         * A request body that counts each read as progress, because the HTTP client reads more only after the socket
+         * has accepted the previous bytes.
+         */
         private final class RequestBodyStream extends FilterInputStream {
             RequestBodyStream(InputStream body) {
                 super(body);
