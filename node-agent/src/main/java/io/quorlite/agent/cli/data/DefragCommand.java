@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.operations.Defragmentation;
-import io.quorlite.agent.admin.operations.Defragmentation.Member;
+import io.quorlite.agent.admin.operations.RollingDefragmentation;
+import io.quorlite.agent.admin.operations.RollingDefragmentation.Member;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
@@ -36,7 +36,8 @@ public final class DefragCommand extends AgentCommand {
         Duration between = DurationText.parse("--pause", pause, "s");
         AdminClient node = AdminClients.open(this);
         ProgressLines progress = new ProgressLines(this);
-        Defragmentation run = new Defragmentation(node, timeout(LIMIT), progress, member -> report(member, progress));
+        RollingDefragmentation run =
+                new RollingDefragmentation(node, timeout(LIMIT), progress, member -> report(member, progress));
         List<Member> members = cluster ? run.ofAll(between) : List.of(run.of(null));
         boolean complete = members.stream().allMatch(Member::complete);
         progress.result("Defragmentation", new Result(complete, members));

@@ -12,7 +12,7 @@ import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.cluster.token.JoinToken;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.TextFile;
-import io.quorlite.agent.node.lifecycle.Admission;
+import io.quorlite.agent.node.lifecycle.JoinAdmission;
 import io.quorlite.agent.node.lifecycle.JoiningNode;
 import io.quorlite.agent.node.lifecycle.NodeSetup;
 import io.quorlite.agent.node.lifecycle.OldData;
@@ -147,7 +147,7 @@ public final class JoinCommand extends AgentCommand {
         }
         Duration limit = timeout(LIMIT);
         long deadlineNanos = startNanos + limit.toNanos();
-        Optional<Admission> admission = Admission.obtain(staging, setup, parsed, limit, progress);
+        Optional<JoinAdmission> admission = JoinAdmission.obtain(staging, setup, parsed, limit, progress);
         admission.ifPresent(granted -> warnIfArbitersAreUnsupported(setup, granted));
         if (replaces) {
             Path aside = OldData.replace(folder, staging);
@@ -172,7 +172,7 @@ public final class JoinCommand extends AgentCommand {
         ExitHook detached = new ExitHook(() -> sayDetached(progress, folder));
         try (detached) {
             JoiningNode.Joined joined = node.await(
-                    wait == Wait.READY, admission.map(Admission::contact).orElse(null));
+                    wait == Wait.READY, admission.map(JoinAdmission::contact).orElse(null));
             report(progress, joined.cluster(), joined.self(), (joined.endNanos() - startNanos) / 1e9);
         }
         return ExitCode.OK;
@@ -195,7 +195,7 @@ public final class JoinCommand extends AgentCommand {
         return given;
     }
 
-    private void warnIfArbitersAreUnsupported(NodeSetup setup, Admission grant) {
+    private void warnIfArbitersAreUnsupported(NodeSetup setup, JoinAdmission grant) {
         if (setup.node().arbiter()
                 && Release.of(grant.version()).orElse(Release.THIS).compareTo(new Release(0, 4)) < 0) {
             err().println(hint("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param contact the member that the join reached first, or null if unknown
  * @param version the version of the leader that admitted the node
  */
-public record Admission(@Nullable PeerAddress contact, String version) {
+public record JoinAdmission(@Nullable PeerAddress contact, String version) {
     /**
      * Asks a member to admit this node, and stores the member ID and certificates that it returns. Does nothing if an
      * earlier {@code join} already stored them. So that a crash can be recovered from, the order is: write the private
@@ -46,7 +46,7 @@ public record Admission(@Nullable PeerAddress contact, String version) {
      *
      * @return empty if an earlier {@code join} was admitted
      */
-    public static Optional<Admission> obtain(
+    public static Optional<JoinAdmission> obtain(
             DataFolder folder, NodeSetup setup, JoinToken parsed, Duration limit, ProgressListener progress)
             throws IOException, CertificateException {
         PkiDirectory pki = new PkiDirectory(folder.pki());
@@ -88,7 +88,7 @@ public record Admission(@Nullable PeerAddress contact, String version) {
                             + DurationText.format(validity.plusSeconds(60)) + ", renews itself)",
                     "");
         }
-        return Optional.of(new Admission(reached.get(), grant.version()));
+        return Optional.of(new JoinAdmission(reached.get(), grant.version()));
     }
 
     private static JoinRequest request(

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the limit for each member
  * @param finished called with each member's result as soon as it is known
  */
-public record Defragmentation(
+public record RollingDefragmentation(
         AdminClient node, Duration timeout, ProgressListener progress, Consumer<Member> finished) {
     /**
      * The time for which one admin API request defragments. If the command is interrupted, the member therefore
