@@ -86,7 +86,8 @@ public final class CommandCodec {
      *     an unknown version
      */
     public static List<Proposal> decode(byte[] entry) {
-        ByteReader in = new ByteReader(entry, problem -> new MalformedCommandException("malformed log entry: " + problem));
+        ByteReader in =
+                new ByteReader(entry, problem -> new MalformedCommandException("malformed log entry: " + problem));
         int version = in.octet();
         if (version != VERSION) {
             throw new MalformedCommandException(

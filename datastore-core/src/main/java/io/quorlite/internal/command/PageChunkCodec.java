@@ -41,7 +41,8 @@ final class PageChunkCodec {
     }
 
     static PageChunk read(ByteReader in) {
-        return new PageChunk(in.number(), in.number(), in.fixedLong(), in.fixedInt(), Bytes.wrap(in.blob()), readCommit(in));
+        return new PageChunk(
+                in.number(), in.number(), in.fixedLong(), in.fixedInt(), Bytes.wrap(in.blob()), readCommit(in));
     }
 
     private static PageChunk.@Nullable Commit readCommit(ByteReader in) {

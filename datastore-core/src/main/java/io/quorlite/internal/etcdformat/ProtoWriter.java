@@ -9,7 +9,8 @@ final class ProtoWriter {
 
     ProtoWriter number(int field, long value) {
         if (value != 0) {
-            fields.mergeField(field, UnknownFieldSet.Field.newBuilder().addVarint(value).build());
+            fields.mergeField(
+                    field, UnknownFieldSet.Field.newBuilder().addVarint(value).build());
         }
         return this;
     }

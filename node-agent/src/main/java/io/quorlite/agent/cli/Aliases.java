@@ -41,7 +41,9 @@ final class Aliases {
         List<String> translated = new ArrayList<>(List.of(name));
         translated.addAll(arguments.subList(2, arguments.size()));
         return new Translation(
-                translated, "'" + String.join(" ", firstTwoWords) + "' is an alias for '" + SuggestedCommands.typedName() + " " + name + "'");
+                translated,
+                "'" + String.join(" ", firstTwoWords) + "' is an alias for '" + SuggestedCommands.typedName() + " "
+                        + name + "'");
     }
 
     static Translation of(String... arguments) {

@@ -78,8 +78,7 @@ public final class CommandLines {
      * Returns an option's default from the environment variable named {@code NODE_AGENT_} plus the option's long name,
      * or null if it is unset.
      */
-    private static @Nullable String fromEnvironment(
-            ArgSpec argument, Map<String, String> environment) {
+    private static @Nullable String fromEnvironment(ArgSpec argument, Map<String, String> environment) {
         if (!(argument instanceof OptionSpec option) || !option.longestName().startsWith("--")) {
             return null;
         }

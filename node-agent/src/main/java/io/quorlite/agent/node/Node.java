@@ -238,7 +238,8 @@ final class Node implements AutoCloseable {
                 case ROLE, FAILURE_DOMAIN -> registration.settings(settings);
                 case QUOTA -> store.quotaBytes(settings.size(key));
                 case SQL_QUOTA -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings));
-                case USAGE_COUNTERS, SLOW_REQUEST_THRESHOLD -> UsageSettings.of(settings).applyTo(server.usage());
+                case USAGE_COUNTERS, SLOW_REQUEST_THRESHOLD ->
+                    UsageSettings.of(settings).applyTo(server.usage());
                 case COMPACTION_MODE, COMPACTION_RETENTION -> compaction.retention(HistoryRetention.of(settings));
                 case TLS_SAN -> {
                     if (security != null) {

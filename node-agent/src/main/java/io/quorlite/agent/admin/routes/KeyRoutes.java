@@ -146,8 +146,7 @@ public final class KeyRoutes {
 
             @Override
             public void row(RowView row) {
-                forms.merge(
-                        KubernetesObject.type(row.valueArray(), row.valueLength()), 1, Integer::sum);
+                forms.merge(KubernetesObject.type(row.valueArray(), row.valueLength()), 1, Integer::sum);
                 last = row.key();
             }
 

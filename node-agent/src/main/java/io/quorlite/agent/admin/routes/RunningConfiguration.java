@@ -26,9 +26,7 @@ public final class RunningConfiguration {
      * @param apply applies a {@linkplain SettingKey.Change#LIVE live} setting from the reloaded configuration
      */
     public RunningConfiguration(
-            Configuration started,
-            Supplier<Configuration> reloader,
-            BiConsumer<SettingKey, Configuration> apply) {
+            Configuration started, Supplier<Configuration> reloader, BiConsumer<SettingKey, Configuration> apply) {
         this.reloader = reloader;
         this.apply = apply;
         for (SettingKey key : SettingKey.values()) {

@@ -42,7 +42,8 @@ public final class HelpText {
 
     private static void addArguments(List<String> blocks, CommandSyntax syntax, boolean all) {
         List<String> folded = new ArrayList<>();
-        for (Section section : Stream.concat(syntax.own().stream(), syntax.shared().stream()).toList()) {
+        for (Section section :
+                Stream.concat(syntax.own().stream(), syntax.shared().stream()).toList()) {
             if (section.folded() && !all) {
                 folded.add(names(section));
             } else {
@@ -92,7 +93,8 @@ public final class HelpText {
         int width = longest(parent.subcommands().keySet().stream());
         return heading + ":\n"
                 + commands.stream()
-                        .map(command -> row(command.name(), width, HelpTopic.of(command).summary()))
+                        .map(command ->
+                                row(command.name(), width, HelpTopic.of(command).summary()))
                         .collect(Collectors.joining("\n"));
     }
 

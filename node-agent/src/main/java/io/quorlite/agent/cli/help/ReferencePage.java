@@ -43,7 +43,8 @@ public final class ReferencePage {
         HelpText.commandsByTask(root).forEach((task, commands) -> blocks.add("**" + task + ":** " + links(commands)));
         blocks.add(GLOBAL_OPTIONS);
         // restore accepts all groups of shared options
-        CommandSpec restore = Objects.requireNonNull(root.subcommands().get("restore")).getCommandSpec();
+        CommandSpec restore =
+                Objects.requireNonNull(root.subcommands().get("restore")).getCommandSpec();
         for (Section section : new CommandSyntax(restore).shared()) {
             blocks.add("### " + section.heading());
             blocks.add(table("Option", section.arguments()));

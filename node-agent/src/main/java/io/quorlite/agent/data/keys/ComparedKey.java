@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param wanted the key in the backup, or in the source of a copy; null if the key does not exist there
  * @param current the key in the store that is to be changed; null if the key does not exist there
  */
-public record ComparedKey(Bytes key, @Nullable KeyValue wanted, @Nullable KeyValue current) {
+public record ComparedKey(
+        Bytes key, @Nullable KeyValue wanted, @Nullable KeyValue current) {
     /** Returns whether both states exist and have the same value and lease. Revisions are ignored. */
     public boolean isEqual() {
         return wanted != null

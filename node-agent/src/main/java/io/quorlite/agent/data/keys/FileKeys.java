@@ -39,8 +39,11 @@ public final class FileKeys implements KeyVersions {
     public void keys(long revision, Visitor visitor) throws IOException {
         long compacted = extent().compacted();
         if (revision < compacted) {
-            throw new AgentException(ExitCode.USAGE, COMPACTED, "Revision " + revision
-                    + " has been compacted; the oldest available revision is " + compacted + ".", "");
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    COMPACTED,
+                    "Revision " + revision + " has been compacted; the oldest available revision is " + compacted + ".",
+                    "");
         }
         visit(0, revision, visitor);
     }

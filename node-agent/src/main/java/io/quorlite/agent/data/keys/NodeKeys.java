@@ -58,11 +58,13 @@ public final class NodeKeys implements KeyVersions {
             @Override
             public @Nullable KeyValue next() {
                 if (!rows.hasNext() && more) {
-                    KeyPage page = page(KeyRows.ROWS + "?prefix=" + encoded(prefix) + "&revision=" + revision + "&after=" + encoded(after));
+                    KeyPage page = page(KeyRows.ROWS + "?prefix=" + encoded(prefix) + "&revision=" + revision
+                            + "&after=" + encoded(after));
                     rows = page.rows().iterator();
                     more = page.more() && rows.hasNext();
                     if (more) {
-                        after = KeyText.of(page.rows().get(page.rows().size() - 1).key());
+                        after = KeyText.of(
+                                page.rows().get(page.rows().size() - 1).key());
                     }
                 }
                 return rows.hasNext() ? rows.next() : null;

@@ -159,7 +159,8 @@ public final class SortedKeys implements AutoCloseable {
 
     /** Reads a row that has the columns of the table {@code keys}. */
     private static KeyValue keyValue(ResultSet row) throws SQLException {
-        return new KeyValue(bytes(row, 1), bytes(row, 6), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5));
+        return new KeyValue(
+                bytes(row, 1), bytes(row, 6), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5));
     }
 
     /** Reads a BLOB column without copying it. The SQLite driver returns null for an empty BLOB. */

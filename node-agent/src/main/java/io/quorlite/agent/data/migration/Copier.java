@@ -137,7 +137,7 @@ public final class Copier {
                 if (targetEntry != null) {
                     digest.add(targetEntry);
                 }
-                if (sourceEntry != null && pair.isEqual()                        && hasSufficientTtl(sourceEntry)) {
+                if (sourceEntry != null && pair.isEqual() && hasSufficientTtl(sourceEntry)) {
                     equal++;
                 } else if (hasExpired(sourceEntry, targetEntry)) {
                     expired++;

@@ -160,7 +160,8 @@ public final class CopyTarget implements AutoCloseable {
                 ExitCode.CONFLICT,
                 "NOT_EMPTY",
                 "Refused: the target must be empty, but " + etcd.name() + " already has keys (" + sample.getCount()
-                        + " in total, such as " + EtcdConnection.bytes(sample.getKvs(0).getKey()) + "). Nothing was changed.",
+                        + " in total, such as "
+                        + EtcdConnection.bytes(sample.getKvs(0).getKey()) + "). Nothing was changed.",
                 hint);
     }
 
@@ -367,7 +368,9 @@ public final class CopyTarget implements AutoCloseable {
                 return response.getHeader().getRevision();
             }
             KeyValue marker = readMarker(); // an earlier attempt may have committed although its response was lost
-            if (marker == null ? number == -1 : EtcdConnection.bytes(marker.value()).equals(markerValue(number))) {
+            if (marker == null
+                    ? number == -1
+                    : EtcdConnection.bytes(marker.value()).equals(markerValue(number))) {
                 return marker == null ? response.getHeader().getRevision() : marker.modRevision();
             }
             throw new AgentException(

@@ -281,7 +281,8 @@ public final class EtcdConnection implements AutoCloseable {
         Bytes key = bytes(found.getKey());
         long lease = isKine() ? KineLeases.id(found.getLease(), key) : found.getLease();
         long version = Math.max(1, found.getVersion());
-        return new KeyValue(key, bytes(found.getValue()), found.getCreateRevision(), found.getModRevision(), version, lease);
+        return new KeyValue(
+                key, bytes(found.getValue()), found.getCreateRevision(), found.getModRevision(), version, lease);
     }
 
     /**

@@ -60,7 +60,8 @@ final class KeyDiff implements AutoCloseable {
 
     /** Opens an empty set of keys in the scratch space. Fill the set with {@link #add}. */
     SortedKeys newKeys() {
-        return SortedKeys.open(e -> new AgentException(ExitCode.INTERNAL_ERROR, "cannot store keys in " + scratch.directory() + ": " + e.getMessage()));
+        return SortedKeys.open(e -> new AgentException(
+                ExitCode.INTERNAL_ERROR, "cannot store keys in " + scratch.directory() + ": " + e.getMessage()));
     }
 
     SortedKeys wanted() {
@@ -112,7 +113,8 @@ final class KeyDiff implements AutoCloseable {
         KeyValue current = Objects.requireNonNullElse(change.current(), KeyValue.tombstone(change.key(), 0));
         putChange.setBytes(1, change.key().unsafeArray());
         putChange.setString(2, kind.name());
-        putChange.setLong(3, Objects.requireNonNullElse(change.wanted(), current).createRevision());
+        putChange.setLong(
+                3, Objects.requireNonNullElse(change.wanted(), current).createRevision());
         putChange.setLong(4, current.createRevision());
         putChange.setLong(5, current.modRevision());
         putChange.setLong(6, current.lease());
@@ -144,7 +146,8 @@ final class KeyDiff implements AutoCloseable {
                 ResultSet rows = statement.executeQuery("SELECT id, key, kind FROM changes WHERE kind <> 'DELETED'"
                         + " UNION ALL SELECT id, key, kind FROM changes WHERE kind = 'DELETED'")) {
             while (rows.next()) {
-                visitor.visit(rows.getLong(1), SortedKeys.bytes(rows, 2), ChangeSummary.Kind.valueOf(rows.getString(3)));
+                visitor.visit(
+                        rows.getLong(1), SortedKeys.bytes(rows, 2), ChangeSummary.Kind.valueOf(rows.getString(3)));
             }
         }
     }

@@ -140,8 +140,7 @@ public final class KeyPlan implements AutoCloseable {
         for (String namespace : selection.namespaces()) {
             boolean found = false;
             for (String prefix : etcdPrefixes) {
-                found = found
-                        || anyWanted(KeyText.parse(prefix), key -> namespace.equals(selection.namespaceOf(key)));
+                found = found || anyWanted(KeyText.parse(prefix), key -> namespace.equals(selection.namespaceOf(key)));
             }
             if (!found) {
                 throw noMatch(

@@ -118,7 +118,9 @@ public final class UndoFile implements AutoCloseable {
                 while (rows.next()) {
                     Bytes key = SortedKeys.bytes(rows, 1);
                     long created = rows.getLong(2);
-                    diff.add(diff.wanted(), new KeyValue(key, SortedKeys.bytes(rows, 4), created, created, 1, rows.getLong(3)));
+                    diff.add(
+                            diff.wanted(),
+                            new KeyValue(key, SortedKeys.bytes(rows, 4), created, created, 1, rows.getLong(3)));
                 }
             }
             try (ResultSet rows = statement.executeQuery("SELECT id, ttl_seconds FROM leases")) {

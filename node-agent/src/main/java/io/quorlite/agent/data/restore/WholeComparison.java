@@ -22,7 +22,8 @@ public final class WholeComparison {
      * @param current null if there are no keys yet
      * @param step called for each version of a key that is read; may throw to cancel the comparison
      */
-    public static ChangeSummary of(KeyVersions backup, @Nullable KeyVersions current, ScratchSpace scratch, Runnable step)
+    public static ChangeSummary of(
+            KeyVersions backup, @Nullable KeyVersions current, ScratchSpace scratch, Runnable step)
             throws IOException, SQLException {
         try (KeyDiff diff = new KeyDiff(scratch);
                 SortedKeys currentKeys = diff.newKeys()) {
@@ -41,7 +42,9 @@ public final class WholeComparison {
         from.latest(kv -> {
             step.run();
             Bytes digest = Bytes.wrap(sha256.digest(kv.value().unsafeArray()));
-            diff.add(to, new KeyValue(kv.key(), digest, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease()));
+            diff.add(
+                    to,
+                    new KeyValue(kv.key(), digest, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease()));
         });
     }
 }

@@ -237,8 +237,7 @@ public final class KeyTables implements Database {
         }
     }
 
-    private void copyKeys(long loaded, long revision, boolean incremental)
-            throws SQLException, IOException {
+    private void copyKeys(long loaded, long revision, boolean incremental) throws SQLException, IOException {
         try (CopiedRows current = CopiedRows.newestOf(connection, "store.current", copying)) {
             if (incremental) {
                 source.changes(loaded, revision, current);
@@ -254,8 +253,7 @@ public final class KeyTables implements Database {
      * is set, otherwise all. A full copy starts with each key's version at the compaction revision, because earlier
      * changes are gone.
      */
-    private void copyHistory(long loaded, Extent extent, boolean incremental)
-            throws SQLException, IOException {
+    private void copyHistory(long loaded, Extent extent, boolean incremental) throws SQLException, IOException {
         if (!incremental) {
             execute("DELETE FROM store.versions");
             if (extent.compacted() > 0) {

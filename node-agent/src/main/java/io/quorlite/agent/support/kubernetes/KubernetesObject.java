@@ -45,7 +45,9 @@ public final class KubernetesObject {
             return isJson(text) ? text : null;
         }
         try {
-            return startsWith(value, value.length, PROTOBUF) ? envelope(value, value.length, true).toString() : null;
+            return startsWith(value, value.length, PROTOBUF)
+                    ? envelope(value, value.length, true).toString()
+                    : null;
         } catch (IOException e) {
             return null;
         }
@@ -89,7 +91,9 @@ public final class KubernetesObject {
                 .filter(type::has)
                 .map(name -> type.get(name).getAsString())
                 .toList();
-        return names.stream().allMatch(NAME.asMatchPredicate()) ? String.join(" ", names).strip() : "";
+        return names.stream().allMatch(NAME.asMatchPredicate())
+                ? String.join(" ", names).strip()
+                : "";
     }
 
     private static JsonObject jsonType(byte[] value, int length) throws IOException {

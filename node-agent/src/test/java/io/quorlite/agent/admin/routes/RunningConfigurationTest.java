@@ -30,8 +30,7 @@ class RunningConfigurationTest {
     @BeforeEach
     void start() throws IOException {
         write("log: {level: info}");
-        running = new RunningConfiguration(
-                load(), this::load, (key, next) -> levels.add(next.text(key)));
+        running = new RunningConfiguration(load(), this::load, (key, next) -> levels.add(next.text(key)));
     }
 
     private Configuration load() {

@@ -70,8 +70,8 @@ class NodeMetricsTest {
                 () -> END,
                 () -> {});
         status = new StatusSource(node);
-        RunningConfiguration configuration = new RunningConfiguration(
-                configuration(), this::configuration, (key, next) -> {});
+        RunningConfiguration configuration =
+                new RunningConfiguration(configuration(), this::configuration, (key, next) -> {});
         routes = AdminRoutes.create(node, status, configuration, server, null, new DefragRoute(node, null));
     }
 

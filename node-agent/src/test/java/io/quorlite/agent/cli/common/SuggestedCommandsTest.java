@@ -99,7 +99,8 @@ class SuggestedCommandsTest {
         GlobalOptions options = new GlobalOptions();
         options.arguments = List.of("kv", "get", "node-agent status");
 
-        assertThat(SuggestedCommands.withNodeOptions("no key 'node-agent status'; see: node-agent kv list", options, false))
+        assertThat(SuggestedCommands.withNodeOptions(
+                        "no key 'node-agent status'; see: node-agent kv list", options, false))
                 .isEqualTo("no key 'node-agent status'; see: quorlite kv list");
     }
 

@@ -73,7 +73,8 @@ class EtcdSnapshotSourceTest {
         try (CopySource source = Sources.open(snapshot.toString(), Bytes.utf8(prefix), NONE);
                 KeyReader entries = source.entries()) {
             for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
-                found.add(new String(entry.key().unsafeArray(), StandardCharsets.UTF_8) + "=" + new String(entry.value().unsafeArray(), StandardCharsets.UTF_8) + " "
+                found.add(new String(entry.key().unsafeArray(), StandardCharsets.UTF_8) + "="
+                        + new String(entry.value().unsafeArray(), StandardCharsets.UTF_8) + " "
                         + (entry.lease() != 0 ? source.ttlSeconds(entry.lease()) : 0));
             }
         }

@@ -122,7 +122,8 @@ class KineFileTest {
         try (CopySource source = Sources.open(file.toString(), Bytes.utf8(prefix), NONE);
                 KeyReader entries = source.copiedKeys()) {
             for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
-                found.add(new String(entry.key().unsafeArray(), StandardCharsets.UTF_8) + "=" + new String(entry.value().unsafeArray(), StandardCharsets.UTF_8)
+                found.add(new String(entry.key().unsafeArray(), StandardCharsets.UTF_8) + "="
+                        + new String(entry.value().unsafeArray(), StandardCharsets.UTF_8)
                         + (entry.lease() != 0 ? " (leased)" : ""));
                 if (entry.lease() != 0) {
                     assertThat(source.ttlSeconds(entry.lease())).isEqualTo(3660);

@@ -121,7 +121,9 @@ class MessagesTest {
     void ignoresTrailingFieldsFromNewerVersions() {
         byte[] call = new SessionCall(List.of(), null, new SessionCall.Describe("x")).encode(1 << 10);
         byte[] longer = Arrays.copyOf(call, call.length + 5);
-        assertThat(SessionCall.decode(new ByteReader(longer, MalformedMessageException::undecodable)).step()).isEqualTo(new SessionCall.Describe("x"));
+        assertThat(SessionCall.decode(new ByteReader(longer, MalformedMessageException::undecodable))
+                        .step())
+                .isEqualTo(new SessionCall.Describe("x"));
     }
 
     @Test
