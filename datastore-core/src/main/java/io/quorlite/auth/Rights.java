@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rights {
     /**
-     * The prefix of the keys that stand for SQL databases in permissions. Only a permission on the single key counts, so
-     * that a role with a wide key range gets no access to SQL.
+     * The prefix of the keys that represent SQL databases in permissions. Only a permission on exactly the key
+     * {@code /quorlite/sql/NAME} grants access to that database, so that a role with a wide key range gets no access to
+     * SQL.
      */
     private static final String DATABASE_PREFIX = "/quorlite/sql/";
 

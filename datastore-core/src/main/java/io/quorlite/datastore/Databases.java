@@ -80,8 +80,8 @@ public final class Databases {
     }
 
     /**
-     * Returns the bytes that count against the quota: all database files with all committed data, and the WALs that
-     * readers keep from being emptied.
+     * Returns the bytes that count against the SQL quota: the size of all database files with all committed data, plus
+     * any WAL that cannot be emptied because a read is open.
      */
     public long fileBytes() {
         return catalog.quota().usedBytes();

@@ -169,7 +169,8 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Returns the enforcement of prefix quotas, for the node agent. This method is not API, because it returns an internal type.
+     * Returns the component that enforces the quotas on key prefixes, for the node agent. This method is not API,
+     * because it returns an internal type.
      *
      * @hidden
      */
@@ -187,8 +188,8 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Opens the feed of changes for a continuous backup, with {@code steadyMillis} as the clock that is unaffected by
-     * changes of the wall clock. This method is not API, because it returns an internal type.
+     * Opens the feed of committed changes for a continuous backup. {@code millis} is the wall clock, and
+     * {@code steadyMillis} is a monotonic clock. This method is not API, because it returns an internal type.
      *
      * @hidden
      */
@@ -376,8 +377,8 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Returns the space of a range's keys and their history on this member, for the node agent. This method is not API,
-     * because it returns an internal type.
+     * Returns the storage space that the keys in {@code range} and their history take on this member, for the node
+     * agent. This method is not API, because it returns an internal type.
      *
      * @hidden
      */
@@ -600,8 +601,9 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership to {@code memberId} or, if it is 0, to the best voter by the leader preference, or else to
-     * the most up-to-date reachable voter. Fails if this member is not the leader or the target is unreachable.
+     * Transfers leadership to {@code memberId} or, if it is 0, to the best voter according to the arbiter and leader
+     * domain settings (see {@code ClusterMembers}), or else to the most up-to-date reachable voter. Fails if this
+     * member is not the leader or the target is unreachable.
      */
     public CompletableFuture<Void> transferLeadership(long memberId) {
         return ExceptionMapper.translated(node.replication().transferLeadership(memberId));

@@ -100,8 +100,9 @@ public final class DatastoreException extends RuntimeException {
     }
 
     /**
-     * Returns whether the quota of a key prefix rejected the write: with {@link Kind#NO_SPACE} for its bytes or keys, and
-     * with {@link Kind#OVERLOADED} for its writes per second. Writes to other prefixes are not affected.
+     * Returns whether the quota of a key prefix rejected the write. The kind is then {@link Kind#NO_SPACE} if the
+     * quota's limit on bytes or keys was reached, and {@link Kind#OVERLOADED} if its limit on writes per second was
+     * reached. Writes to other prefixes are not affected.
      */
     public boolean isPrefixQuota() {
         return prefixQuota;

@@ -63,9 +63,9 @@ public final class Logins {
         return ExceptionMapper.translated(
                 understood
                         ? propose(user, revision)
-                        // Authentication looks disabled here, so the linearizable credentials lookup fails unless this
-                        // member was lagging. Do the lookup first, because a login entry in the log would stop members
-                        // of release 0.1.
+                        // Authentication looks disabled on this member, and the cluster may have members of release
+                        // 0.1, which would stop at a login entry in the log. So first read the credentials
+                        // linearizably: that read fails unless authentication is in fact enabled.
                         : credentials(user).thenCompose(known -> propose(user, revision)));
     }
 

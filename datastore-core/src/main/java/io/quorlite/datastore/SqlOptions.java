@@ -48,7 +48,10 @@ public record SqlOptions(Duration statementTimeout, List<Function> functions, Li
 
         private static final int ARGUMENTS_MAX = 100;
 
-        /** The functions whose values Quorlite keeps for each session. */
+        /**
+         * The names of the built-in SQL functions that an application cannot replace, because Quorlite tracks their
+         * values for each session.
+         */
         private static final Set<String> RESERVED = Set.of("changes", "last_insert_rowid");
 
         public Function {

@@ -77,8 +77,8 @@ public final class StoreClient {
 
     /**
      * Raises the store's revision to at least {@code revision}, compacts the whole history, and completes with the new
-     * revision. Clients that watch from an earlier revision, such as one of another store, then get a compaction error.
-     * Needs the root role and cluster version 0.4.
+     * revision. Clients that watch from an earlier revision, such as a revision that they got from another store, then
+     * get a compaction error. Needs the root role and cluster version 0.4.
      */
     public CompletableFuture<Long> raiseRevision(long revision) {
         return ExceptionMapper.translated(node.version()

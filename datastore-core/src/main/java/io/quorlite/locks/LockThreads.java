@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 final class LockThreads {
     private static final long IDLE_SECONDS_MAX = 10;
 
-    /** The serial executor that sends renewals, and runs waiters and watches. */
+    /**
+     * The single-threaded executor that sends lease renewals, and runs the callbacks that wait for a lock or watch its
+     * key.
+     */
     static final ScheduledExecutorService REQUESTS = serial("quorlite-locks");
 
     /** The timer for local deadlines. It never calls a store, so that a stalled member cannot delay the report of a loss. */

@@ -101,8 +101,8 @@ public final class Locks {
     }
 
     /**
-     * Joins a queue with a new lease. Every failure closes that lease, so that even a key whose write has an unknown
-     * outcome cannot block the queue for longer than the TTL.
+     * Joins the wait queue of a lock or election, with a new lease. Every failure closes that lease, so that even a key
+     * whose write has an unknown outcome cannot block the queue for longer than the TTL.
      */
     private <T> Optional<T> acquire(
             String name, Bytes value, Duration ttl, long timeoutNanos, BiFunction<RenewingLease, QueueEntry, T> holder)
@@ -139,7 +139,7 @@ public final class Locks {
         } catch (ExecutionException e) {
             throw LockThreads.asDatastoreException(e);
         } catch (InterruptedException | TimeoutException | RuntimeException e) {
-            waiter.cancel(e); // closes the waiter's watch, even if this member cannot apply the revocation
+            waiter.cancel(e); // close the watch even if this member never sees the lease revoked
             throw e;
         }
     }

@@ -59,7 +59,7 @@ public final class RenewingLease implements AutoCloseable {
         LeaseStatus granted =
                 LockThreads.await(store.grantLease(0, ttl.minusNanos(1).toSeconds() + 1));
         long intervalNanos = TimeUnit.SECONDS.toNanos(granted.grantedTtlSeconds()) / RENEWALS_PER_TTL;
-        if (System.nanoTime() - sentNanos > intervalNanos) { // for example, the grant waited for a leader
+        if (System.nanoTime() - sentNanos > intervalNanos) { // the grant was slow (e.g. no leader), so renew at once
             sentNanos = System.nanoTime();
             if (LockThreads.await(store.keepLeaseAlive(granted.id())) == 0) {
                 throw notFound(granted.id());
@@ -94,7 +94,8 @@ public final class RenewingLease implements AutoCloseable {
         var unused = store.keepLeaseAlive(id)
                 .whenCompleteAsync(
                         (seconds, failure) -> {
-                            // No failure is final: even STOPPED may come from a leader that is shutting down.
+                            // Keep renewing after any failure: even STOPPED may be temporary, if it comes from a leader
+                            // that is shutting down.
                             renewalFailure = failure == null ? null : LockThreads.asDatastoreException(failure);
                             if (failure == null && seconds > 0) {
                                 deadline.renewed(sentNanos);

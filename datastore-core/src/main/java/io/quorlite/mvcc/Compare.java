@@ -1,8 +1,8 @@
 package io.quorlite.mvcc;
 
 /**
- * A condition of a transaction on every key of a range. An absent key compares as a key whose numbers are all 0; with
- * target {@link Target#VALUE} an absent key never satisfies it.
+ * A transaction's condition, which must hold for every key in a range. An absent key has 0 as its version, revisions
+ * and lease. With target {@link Target#VALUE}, an absent key never satisfies the condition.
  *
  * @param number what to compare with, for the numeric targets
  * @param value what to compare with, for {@link Target#VALUE}

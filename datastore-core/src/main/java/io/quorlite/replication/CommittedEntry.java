@@ -5,5 +5,5 @@ package io.quorlite.replication;
  *
  * @param data the entry's payload, which must not be modified
  */
-@SuppressWarnings("ArrayRecordComponent") // avoids a copy on the hot path; never compared
+@SuppressWarnings("ArrayRecordComponent") // the array avoids a hot-path copy; entries are never compared
 public record CommittedEntry(long index, long term, byte[] data) {}

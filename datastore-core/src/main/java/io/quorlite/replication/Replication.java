@@ -143,8 +143,8 @@ public interface Replication extends AutoCloseable {
     CompletableFuture<Void> compactLog();
 
     /**
-     * Transfers leadership to {@code memberId}, or, if it is 0, to the best voter by the leader preference, or else to the most up-to-date voter.
-     * Completes when the transfer is done.
+     * Transfers leadership to {@code memberId}. If {@code memberId} is 0, chooses the voter that the leader preference
+     * ranks best or, failing that, the most up-to-date voter. Completes when the transfer is done.
      */
     CompletableFuture<Void> transferLeadership(long memberId);
 

@@ -132,7 +132,7 @@ public class TestCluster implements AutoCloseable {
     /** Waits for a leader that a reachable majority follows, and returns it. */
     public final TestMember leader() {
         await("a leader", () -> findLeader().isPresent());
-        return findLeader().orElseGet(this::leader); // it may have lost leadership meanwhile
+        return findLeader().orElseGet(this::leader); // retry if the leader has lost leadership since the wait
     }
 
     /** A member that was running when it was listed. Another thread may have stopped it since. */

@@ -97,7 +97,8 @@ final class GrpcSqlTransport implements SqlTransport, ResponseListener {
 
     @Override
     public CompletableFuture<byte[]> send(byte[] message) {
-        // If the connection closed while it was idle, the caller must learn that the message has certainly not arrived.
+        // If the connection closed while it was idle, send nothing, so that the caller learns that the server certainly
+        // did not receive the message.
         if (!isClosed()) {
             int number = lastRequestNumber.incrementAndGet() & ~SessionStream.MORE;
             ByteBuffer frames = frames(number, message);

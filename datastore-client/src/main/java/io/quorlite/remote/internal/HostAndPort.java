@@ -22,7 +22,7 @@ record HostAndPort(String host, int port) {
                 return new HostAndPort(uri.getHost(), uri.getPort() < 0 ? PORT : uri.getPort());
             }
         } catch (URISyntaxException e) {
-            // reported below
+            // the exception below reports the invalid address
         }
         throw new SessionException(
                 Condition.UNREACHABLE, "invalid address \"" + text + "\"; use HOST:PORT, or [::1]:PORT for IPv6");

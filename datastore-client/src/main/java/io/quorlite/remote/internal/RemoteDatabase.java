@@ -35,8 +35,9 @@ public final class RemoteDatabase implements SessionSource {
     private static final String HAS_LEADER = "hasleader";
 
     /**
-     * The divisor of the connect timeout while the client looks for the leader. A follower has already accepted the
-     * stream by then, so an unreachable member should not delay the session for the full timeout.
+     * The number by which the connect timeout is divided while the client tries further members to find the leader. A
+     * follower has already accepted the stream by then, so an unreachable member should not delay the session for the
+     * full timeout.
      */
     private static final int SEARCH_TIMEOUT_DIVISOR = 5;
 

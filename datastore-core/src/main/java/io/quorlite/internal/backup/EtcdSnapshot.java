@@ -104,7 +104,10 @@ public final class EtcdSnapshot {
         }
     }
 
-    /** Reports the estimated heap of each lease and key version in turn, and returns the newest revision. */
+    /**
+     * Passes to {@code bytes} the estimated heap bytes that each lease and each key version needs in the key index.
+     * Returns the snapshot's newest revision.
+     */
     public static long countIndexBytes(EtcdReader data, LongConsumer bytes) throws IOException {
         data.leases(lease -> bytes.accept(IndexSize.ofLeases(1, 0)));
         return data.history((at, kv) -> {

@@ -35,7 +35,8 @@ final class GrowingPool extends ThreadPoolExecutor {
         }
         if (!pool.isShutdown()) {
             pool.getQueue().add(task);
-            if (!pool.isShutdown() || !pool.remove(task)) { // recheck: after a shutdown no thread may be left
+            if (!pool.isShutdown()
+                    || !pool.remove(task)) { // after a concurrent shutdown, no thread may be left to run the task
                 return;
             }
         }

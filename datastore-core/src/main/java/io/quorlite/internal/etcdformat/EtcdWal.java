@@ -27,12 +27,15 @@ public final class EtcdWal {
     private static final Pattern FILE = Pattern.compile("[0-7][0-9a-f]{15}-[0-7][0-9a-f]{15}\\.wal");
 
     /**
-     * The number of separate ranges of state-changing entries from which further ranges of one term are merged. The
-     * harmless entries between them then count as changes too.
+     * The number of separate ranges of state-changing entries at which merging starts: any further range is merged into
+     * the previous range of the same term. The harmless entries between merged ranges then count as changes too.
      */
     private static final int RUNS_MAX = 1_000;
 
-    /** No cluster reaches this term. A higher number is a member ID in a record of another type. */
+    /**
+     * The highest plausible Raft term. A higher value in a record's term field is really a member ID, which shows that
+     * the record's type is corrupt.
+     */
     private static final long TERM_MAX = 1L << 40;
 
     private final long consistentIndex;

@@ -29,7 +29,10 @@ final class EtcdWalFile implements Closeable {
     static final int CHECKSUM = 4;
     static final int SNAPSHOT = 5;
 
-    /** Far more than etcd accepts in one request. A corrupt length must not exhaust the heap. */
+    /**
+     * The size limit of a WAL record, so that a corrupt length cannot exhaust the heap. It is far more than etcd
+     * accepts in one request.
+     */
     private static final int RECORD_BYTES_MAX = 64 << 20;
 
     private static final int SECTOR_BYTES = 512;
@@ -42,7 +45,7 @@ final class EtcdWalFile implements Closeable {
     private int crc;
 
     /** A verified record. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // records are never compared with equals()
     record WalRecord(long type, int crc, byte[] data) {}
 
     /**

@@ -51,7 +51,7 @@ public final class ProtoReader {
             throw corrupt();
         }
         if (hasType(WireFormat.WIRETYPE_START_GROUP) || hasType(WireFormat.WIRETYPE_END_GROUP)) {
-            throw corrupt(); // etcd and Kubernetes use no groups, and skipping a group is recursive
+            throw corrupt(); // reject protobuf groups: unused by etcd and Kubernetes, and recursive
         }
         unread = tag != 0;
         return WireFormat.getTagFieldNumber(tag);

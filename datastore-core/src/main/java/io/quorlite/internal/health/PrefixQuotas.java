@@ -49,7 +49,10 @@ public final class PrefixQuotas {
     /** The longest that a write waits for the write rate. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** The heap bytes of a waiting write in addition to its keys and values, mainly for its call. */
+    /**
+     * The estimated heap bytes that a write occupies while it waits for a quota, excluding its keys and values. Most of
+     * these bytes belong to the client's pending call.
+     */
     private static final int WAITING_OVERHEAD_BYTES = 2_048;
 
     /**
@@ -145,12 +148,14 @@ public final class PrefixQuotas {
     }
 
     private Growth growthOf(Op.Put put, boolean update) {
-        if (update && !put.ignoreValue()) { // no lookup: this member may not have applied the key's creation yet
+        if (update && !put.ignoreValue()) { // do not look up an updated key: this member may not have it yet
             return new Growth(SpaceUsage.bytesOf(put.key().length(), put.value().length()), 0);
         }
         SpaceUsage stored = state.space(KeyRange.single(put.key()));
         int valueLength = put.ignoreValue()
-                ? (int) Math.min(requestBytesMax, stored.bytes()) // an upper bound for the value that is kept
+                ? (int) Math.min(
+                        requestBytesMax,
+                        stored.bytes()) // ignoreValue reuses the stored value, which is at most this long
                 : put.value().length();
         return new Growth(SpaceUsage.bytesOf(put.key().length(), valueLength), update ? 0 : 1 - stored.keys());
     }
@@ -168,7 +173,10 @@ public final class PrefixQuotas {
         }
     }
 
-    /** Charges the write rates for the writes that other members have admitted. Called on the apply thread. */
+    /**
+     * Counts writes that other members proposed against the writes-per-second limits of their prefix quotas. Called on
+     * the apply thread.
+     */
     public void appliedForeign(List<Command> writes) {
         PrefixTable<QuotaAccount> table = accounts;
         if (table == null) {
@@ -231,7 +239,10 @@ public final class PrefixQuotas {
             next.run();
         }
 
-        /** Charges the write rates if the write may run soon enough. Returns the step to run after the lock is released. */
+        /**
+         * Counts this write against the writes-per-second limits of its quotas, unless the write would have to wait too
+         * long. Returns the action that the caller must run after it releases the lock.
+         */
         private Runnable charge(long now) {
             QuotaAccount slowest = null;
             long waitNanos = 0;
@@ -285,7 +296,7 @@ public final class PrefixQuotas {
                 waitingBytes -= heapBytes;
                 account.waitingBytes -= heapBytes;
                 if (!waiting.remove(result)) {
-                    return; // stop() has reported that the write had no effect
+                    return; // stop() has already failed this write, so it must not run
                 }
             }
             step.run();
@@ -299,7 +310,10 @@ public final class PrefixQuotas {
             next.run();
         }
 
-        /** Reserves the write's growth if it fits. Returns the step to run after the lock is released. */
+        /**
+         * Reserves the bytes and keys that this write adds in each of its quotas, if they fit. Returns the action that
+         * the caller must run after it releases the lock.
+         */
         private Runnable reserve() {
             for (Map.Entry<QuotaAccount, Growth> each : demand.entrySet()) {
                 QuotaAccount account = each.getKey();

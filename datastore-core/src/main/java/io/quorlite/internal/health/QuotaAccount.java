@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class QuotaAccount {
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The rate above which a member delays the errors of a full quota, so that clients cannot retry in a tight loop. */
+    /**
+     * The number of "quota is full" errors per second above which a member delays those errors, so that clients cannot
+     * retry in a tight loop.
+     */
     private static final int REJECTIONS_PER_SECOND = 5;
 
     private final WriteRate rejections;
@@ -23,7 +26,7 @@ final class QuotaAccount {
     /** The heap bytes of the writes that wait for this quota's write rate or for a delayed error. */
     long waitingBytes;
 
-    /** The most that a write adds to a prefix. */
+    /** An upper bound on the bytes and keys that a write adds under a key prefix. */
     record Growth(long bytes, long keys) {
         static final Growth NONE = new Growth(0, 0);
 

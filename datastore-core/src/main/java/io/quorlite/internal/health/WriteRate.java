@@ -12,8 +12,9 @@ final class WriteRate {
     static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The limit on the wait that other members' writes can cause, for a member that applies a backlog at once. Each
-     * member queues a second of writes, so this value keeps the rate exact for five members.
+     * The longest wait that counting other members' writes can impose on this member's writes, for example after it
+     * applies a backlog at once. Each member queues up to one second's worth of writes, so five seconds still enforces
+     * the exact rate in a cluster of five.
      */
     private static final long DEBT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A sweep has three phases. It collects obsolete revisions from the key index, a bounded number of keys at a time.
  * It deletes their rows in revision order, which empties whole pages instead of touching many. Then it returns free
  * pages to the file system. Progress is not persisted: after a restart the sweep starts over and finds only the
- * remaining rows. Between two sweeps, the saved index is rewritten if it holds many deleted rows. A version stops
- * counting towards the space of its prefix in the first phase.
+ * remaining rows. Between two sweeps, the saved index (the key index's on-disk cache) is rewritten if it lists many
+ * deleted rows. An obsolete version is subtracted from its key prefix's space usage in the first phase, before its row
+ * is deleted.
  */
 final class Compaction {
     /**
@@ -88,7 +89,10 @@ final class Compaction {
         this.phase = Phase.IDLE;
     }
 
-    /** Returns whether a compaction still has rows to delete, free pages to release or a saved index to rewrite. */
+    /**
+     * Returns whether a compaction still has to delete rows, release free pages or rewrite the key index's on-disk
+     * cache.
+     */
     boolean isPending() {
         return phase != Phase.IDLE || writer.sweptRevision() < writer.compactRevision() || savedIndex.isRewriteDue();
     }
@@ -198,7 +202,8 @@ final class Compaction {
     private void vacuum(int rowsMax) throws SQLException {
         long free = writer.pages().free();
         long excess = free - Math.max(FREE_PAGES_MIN, writer.pages().count() / FREE_PAGES_DIVISOR);
-        // Releasing gigabytes takes minutes. A newer compaction goes first, and its sweep releases the rest.
+        // Releasing gigabytes of free pages takes minutes, so stop if a newer compaction has rows to delete. That
+        // compaction then releases the remaining pages.
         if (excess <= 0 || writer.sweptRevision() < writer.compactRevision()) {
             phase = Phase.IDLE;
             return;

@@ -27,7 +27,8 @@ record LoadedStore(KeyIndex index, SortedMap<Bytes, Long> attachments, List<Leas
     private static final Logger log = LoggerFactory.getLogger(LoadedStore.class);
 
     /**
-     * Loads the key index from {@code saved}, or from the history table if the saved index does not match the database.
+     * Loads the key index from its on-disk cache {@code saved}, or from the history table if that cache is missing or
+     * does not match the database.
      *
      * @param databaseBytes the database's bytes in use
      * @throws CorruptDatabaseException if any record that is read from the database is corrupt
@@ -39,7 +40,7 @@ record LoadedStore(KeyIndex index, SortedMap<Bytes, Long> attachments, List<Leas
                 return load(connection, meta, databaseBytes, saved, meta.records());
             } catch (RuntimeException e) {
                 if (e instanceof StorageException && !(e instanceof CorruptDatabaseException)) {
-                    throw e; // an I/O error of the database is never retried
+                    throw e; // a database I/O error is not retried with a full scan
                 }
                 log.info("the saved key index does not match the database, so the whole history is read");
                 log.debug("the saved key index was rejected", e);

@@ -16,8 +16,8 @@ import java.sql.SQLException;
 /**
  * One pass of the background checksum scan (the scrub) over the records that the database had when the pass began. It
  * verifies each record's checksum, and in the end the totals in the {@code meta} table, which reveal a missing row. The
- * pass holds no transaction between its slices; if a compaction deletes a row before the pass has read it, that row is
- * added to the totals at the time of deletion.
+ * pass reads a limited number of rows at a time (a slice), and holds no transaction between slices. If a compaction
+ * deletes a row that the pass has not read yet, the pass counts that row at the time of deletion.
  *
  * <p>Not thread-safe. A slice must not run during a step of a compaction.
  */
@@ -25,7 +25,7 @@ final class ScrubPass {
     private final SqliteDatabase<HistoryRowReader> database;
     private final PositionRow meta;
     private final RecordSum sum = new RecordSum();
-    private long next; // the packed revision from which rows are not counted yet
+    private long next; // the packed revision at which the scan continues
     private boolean complete = true; // false after a slice has skipped rows, such as a corrupt one
 
     ScrubPass(SqliteDatabase<HistoryRowReader> database) {
@@ -42,7 +42,7 @@ final class ScrubPass {
     /** Verifies the next rows; see {@link Store#verify}. */
     long slice(long from, int rowsMax, long bytesMax) {
         complete &= from == next;
-        long[] used = new long[2]; // rows and bytes
+        long[] used = new long[2]; // rows read and bytes read in this call
         next = from;
         database.readers().read(rows -> {
             rows.history(next, Revision.lastOf(meta.revision()), row -> {
@@ -64,7 +64,10 @@ final class ScrubPass {
         return 0;
     }
 
-    /** Notes that a compaction deletes the row at the packed revision {@code packed}. */
+    /**
+     * Counts a row that a compaction deletes before this scan has read it, so that the row is not reported as missing.
+     * {@code packed} is the row's main and sub revision, packed into one number.
+     */
     void deleted(long packed, long checksum) {
         if (packed >= next && Revision.mainOf(packed) <= meta.revision()) {
             sum.add(checksum);

@@ -159,7 +159,10 @@ public final class SqliteStore implements Store {
 
     private long unsavedBatches; // apply thread only
 
-    /** Held for a slice of the scrub and for a step of a compaction, which deletes the rows that the scrub counts. */
+    /**
+     * The lock that keeps a step of the background checksum scan ({@code ScrubPass}) from overlapping with a compaction
+     * step, which deletes rows that the scan counts.
+     */
     private final Object scrubbing = new Object();
 
     private @Nullable ScrubPass scrub; // guarded by scrubbing
@@ -227,7 +230,7 @@ public final class SqliteStore implements Store {
      * Opens the database with a row cache of the given size.
      *
      * @param cacheBytes the maximum size of the row cache
-     * @param savedIndexFromBytes the bytes in use from which the database has a saved index
+     * @param savedIndexFromBytes the database size (bytes in use) at or above which the key index is cached on disk
      */
     static SqliteStore open(
             Path file, int readConnections, long cacheBytes, long savedIndexFromBytes, Consumer<Throwable> fatal)
@@ -528,7 +531,7 @@ public final class SqliteStore implements Store {
 
     @Override
     public void prefetch(List<Bytes> keys) {
-        Published seen = published; // read first: rows of later batches may not be readable yet
+        Published seen = published; // read before querying, so that the queries find all of its rows
         database.readers().read(rows -> {
             new KeyReads(index, cache, seen.unsaved.over(rows), compacted -> {})
                     .prefetch(keys, seen.position.revision());

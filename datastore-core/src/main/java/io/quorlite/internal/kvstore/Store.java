@@ -61,8 +61,9 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         void install(Path copy, Path file, Throttle throttle) throws IOException;
 
         /**
-         * Performs the verification of {@link #install} in advance. It reads only the key-value database at the start of
-         * {@code copy}, so the SQL databases may be cut off before the installation.
+         * Verifies the snapshot file {@code copy} as {@link #install} would, so that it can be installed later. Reads
+         * only the key-value database at the start of the file, so the caller may remove the appended SQL databases
+         * before the installation.
          */
         default VerifiedCopy prepare(Path copy) throws IOException {
             verify(copy, Throttle.none());
@@ -272,12 +273,16 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     long count(KeyRange range);
 
     /**
-     * Returns the space of the keys in {@code range}, with their history. Uses only memory and never blocks. The result
-     * may include the open batch, and is not an atomic snapshot while there are writes.
+     * Returns the storage usage (keys, versions and bytes) of {@code range}, including old versions. Uses only memory
+     * and never blocks. The result may include changes that are not committed yet, and is not an atomic snapshot while
+     * there are writes.
      */
     SpaceUsage space(KeyRange range);
 
-    /** Returns the space in {@code range} by group, like {@link #space}; see {@link KeyIndex#spaceByGroup}. */
+    /**
+     * Returns the storage usage of {@code range} like {@link #space}, broken down by group of keys; see
+     * {@link KeyIndex#spaceByGroup}.
+     */
     <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax);
 
     /** Sets the prefixes for which {@link #trackedSpace} takes constant time. Apply thread only. */

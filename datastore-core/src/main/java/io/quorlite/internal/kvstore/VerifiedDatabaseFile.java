@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A verified copy of a key-value database. The verification writes the saved index beside the copy, so that opening the
- * installed database does not read its rows again.
+ * A verified copy of a key-value database. The verification also caches the key index in files beside the copy, so that
+ * opening the installed database does not read its rows again.
  */
 record VerifiedDatabaseFile(Path copy, CopiedDatabase metadata, SavedIndex savedKeys) implements Store.VerifiedCopy {
     /** Verifies {@code copy}; see {@link CopyVerifier#verify(Path, Throttle)}. */

@@ -147,7 +147,7 @@ public final class LeaseDeadlines {
             return EXPIRED;
         }
         if (deadline.checkpointPending) {
-            return CHECKPOINTING; // a proposal to clear the checkpoint could reach the log before the checkpoint itself
+            return CHECKPOINTING; // the reset could otherwise be logged before the checkpoint
         }
         if (deadline.checkpointed) {
             deadline.checkpointed = false;
@@ -230,7 +230,7 @@ public final class LeaseDeadlines {
         record Expiry(long id, long millis) {}
         List<Expiry> expiries = new ArrayList<>(leaseIds.size());
         for (long id : leaseIds) {
-            expiries.add(new Expiry(id, expiryMillis(id))); // locks for each lease, so that renewals can proceed
+            expiries.add(new Expiry(id, expiryMillis(id))); // takes the lock once per lease, so renewals can proceed
         }
         expiries.sort(Comparator.comparingLong(Expiry::millis));
         return expiries.stream().map(Expiry::id).toList();

@@ -129,10 +129,10 @@ public final class ExpectedMembers {
                 return;
             }
             if (attributes.of(each.id()).joining()) {
-                continue; // this member is joining through the join procedure, which also adds and promotes it
+                continue; // the join procedure adds and promotes the joining member
             }
             if (member != null && !mayVoteSoon(member)) {
-                continue; // the promotion would time out and delay later changes
+                continue; // not caught up: a promotion would time out, delaying other changes
             }
             if (member != null) {
                 inProgress = followed(each, new MemberChange.Promote(each.id()));

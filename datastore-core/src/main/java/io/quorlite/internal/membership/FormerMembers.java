@@ -104,7 +104,7 @@ public final class FormerMembers {
         List<Change> left;
         try {
             left = remainingChanges();
-        } catch (RuntimeException e) { // an unreadable record is no reason to stop serving
+        } catch (RuntimeException e) { // an unreadable record must not stop this member
             log.error("cannot delete the system records (cluster metadata) of removed members", e);
             return CompletableFuture.completedFuture(null);
         }

@@ -17,7 +17,10 @@ import java.util.function.UnaryOperator;
  * metadata. Thread-safe.
  */
 public final class MemberRecords {
-    /** The system record whose value is the leader domain, in UTF-8. */
+    /**
+     * The name of the system record that holds, in UTF-8, the leader domain: the failure domain in which the leader
+     * should be.
+     */
     public static final String LEADER_DOMAIN = "leader-domain";
 
     private final ClusterRecords records;
@@ -46,7 +49,10 @@ public final class MemberRecords {
                 .orElse("");
     }
 
-    /** Returns a member's rank as a leader: members in the leader domain rank highest, and arbiters lowest. */
+    /**
+     * Returns how strongly a member is preferred as the leader: members in the failure domain that an operator has
+     * chosen for the leader rank highest, and arbiters lowest.
+     */
     public Rank rankOf(long memberId) {
         return Rank.of(of(memberId), leaderDomain());
     }

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The software release that a member reports running. Stored in the cluster metadata as the text
- * {@code "RELEASE ANSWERED"}.
+ * The software release that a member reports running. Stored in the cluster metadata as text: the release, followed by
+ * a space and {@code answered} unless that number is 0.
  *
  * @param answered the number that identifies the last {@link VersionPoll} request to which the member responded, or 0
  *     if there is none

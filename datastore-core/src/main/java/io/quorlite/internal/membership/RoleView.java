@@ -61,7 +61,8 @@ public final class RoleView {
      */
     public List<RoleMember> members(long respondedWithinMillis) {
         List<Member> configured = replication.members();
-        // read after the members, so that its last index includes the entry that added each of them
+        // Read the status after the member list, so that the status's last log index covers the entries that added
+        // those members.
         ReplicationStatus status = replication.status();
         List<MemberProgress> progress = replication.progress();
         if (!status.isLeader() || progress.isEmpty()) {

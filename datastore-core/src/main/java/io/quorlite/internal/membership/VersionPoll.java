@@ -132,7 +132,8 @@ public final class VersionPoll {
 
     /**
      * Fails the pending poll (which asks all members for their software release) with {@code reason}. Called when this
-     * member can no longer change the cluster metadata. Later polls need such a change, so they fail without this call.
+     * member can no longer change the cluster metadata. Polls that start later need no such call: they fail when they
+     * try to access the cluster metadata.
      */
     void stop(Exception reason) {
         Request request = current.getAndSet(null);

@@ -10,7 +10,8 @@ import java.util.TreeSet;
  */
 final class DeletedKeys {
     private final KeyRangeSet ranges = new KeyRangeSet();
-    private final TreeSet<Bytes> putAgain = new TreeSet<>(); // only keys inside a deleted range
+    private final TreeSet<Bytes> putAgain =
+            new TreeSet<>(); // keys that were put again after a range deletion covered them
 
     void delete(KeyRange range) {
         Bytes from = range.from();

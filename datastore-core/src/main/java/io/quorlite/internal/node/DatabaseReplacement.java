@@ -82,7 +82,7 @@ record DatabaseReplacement(
         log.proposer().failSentAsUnknown();
         swap(files);
         StorePosition position = state.position();
-        if (repairing) { // a member under repair also needed a snapshot to catch up; Rebuild runs the remaining steps
+        if (repairing) { // Rebuild, which is repairing this member, runs the other steps
             log.applied().replaced(position.appliedIndex(), position.appliedTerm());
             return;
         }
@@ -112,9 +112,9 @@ record DatabaseReplacement(
 
     @Override
     public void resume() {
-        log.proposer().failSentAsUnknown(); // again: commands sent since suspend() may be in the snapshot too
+        log.proposer().failSentAsUnknown(); // repeated: the snapshot may hold proposals sent since suspend()
         try {
-            sql.begin(); // unlike replaced(), lets the restarted replication replay entries to a lagging SQL database
+            sql.begin(); // unlike sql.replaced(), lets lagging SQL databases replay the log
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open the SQL databases", e);
         }

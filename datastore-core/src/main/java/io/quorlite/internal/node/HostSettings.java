@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a member that only Quorlite's own node agent can make.
+ * The member settings that only Quorlite's own node agent can set.
  *
  * @param peerPort replaces the configured peer listen address and peer security, or null to use those. With a peer
  *     port, as in etcd, only the membership API changes the member's advertised peer address

@@ -284,7 +284,7 @@ public final class MemberNode implements AutoCloseable {
 
     private void start() throws IOException {
         failure.onFailure((reason, cause) -> {
-            state.fail(); // first, to prevent further disk access
+            state.fail(); // must come first, to prevent further disk access
             sql.replicas().stop();
             integrity.stop(cause);
             stopServing(reason);
@@ -518,7 +518,7 @@ public final class MemberNode implements AutoCloseable {
         sql.replicas().closing();
         step(failures, sql.rebuild()::close);
         step(failures, integrity::close);
-        step(failures, logParts.replication()::close); // transfers leadership, applies what it can
+        step(failures, logParts.replication()::close); // transfers leadership, applies as many entries as it can
         boolean logMayBeWriting =
                 !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
         step(failures, () -> stopServing(ExceptionMapper.stopped()));

@@ -53,7 +53,10 @@ final class PeriodicMemberTasks {
     /** The interval between checks for backup downloads that have stalled. */
     private static final long STALLED_DOWNLOADS_MILLIS = 10_000;
 
-    /** The number of committed but unapplied entries above which a member does not receive leadership by preference. */
+    /**
+     * The number of committed but unapplied entries above which leadership is not transferred to a member, even if it
+     * is the preferred leader.
+     */
     private static final long LEADER_APPLY_LAG_MAX = 1_000;
 
     private final LogParts log;

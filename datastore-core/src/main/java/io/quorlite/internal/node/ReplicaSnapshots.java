@@ -153,7 +153,7 @@ final class ReplicaSnapshots implements LiveSnapshots {
         @Override
         public void read(ByteBuffer target, long offset) throws IOException {
             pinned.read(target, offset);
-            requireNoDivergence(); // the receiver's verification cannot detect a divergence
+            requireNoDivergence(); // checked here: the receiver cannot detect a diverged sender
         }
 
         @Override

@@ -222,7 +222,8 @@ public final class StoreReplica implements Replica, LiveSnapshots {
             if (batch.restoresBackup()) {
                 replacement.announce();
             } else if (batch.changesSystemRecords()) {
-                // flush first: a listener may stop this member over the change, and the next start must see that change
+                // Save the records first: a listener may stop this member because of the change, and the next start
+                // must see that change.
                 state.save();
                 records.changed();
             }
@@ -274,7 +275,7 @@ public final class StoreReplica implements Replica, LiveSnapshots {
                 term);
         metrics.leaderChanged(leaderId);
         if (leaderId != 0) {
-            runOnTimer(proposer::leaderKnown); // asynchronously: it proposes, and Raft may hold a lock here
+            runOnTimer(proposer::leaderKnown); // async: leaderKnown proposes, and Raft may hold a lock here
         }
     }
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether this member's disk and links are quick. It judges by the fastest fsyncs and round trips, because a
- * busy CPU inflates the slower ones, and inflates the latency of whole commits even more. Takes no lock that a disk
- * write holds. Thread-safe.
+ * Decides whether this member's disk and its network links to peers have low latency. It uses only the fastest fsyncs
+ * and round trips, because a busy CPU inflates the slower samples, and inflates the latency of whole commits even more.
+ * Takes no lock that a disk write holds. Thread-safe.
  */
 final class CommitSpeed {
     /** The longest fsync or round trip that counts as quick. */

@@ -20,7 +20,7 @@ public final class CommittedLog {
     /**
      * Postpones the compaction of the entries after {@code index}, within the limits of {@link io.quorlite.internal.raft.snapshot.LogRetention}.
      *
-     * @param index {@code Long.MAX_VALUE} retains nothing
+     * @param index the last index that the consumer has read, or {@code Long.MAX_VALUE} to retain no entries
      */
     public void retainAfter(long index) {
         consumedIndex = index;

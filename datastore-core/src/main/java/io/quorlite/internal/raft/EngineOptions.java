@@ -52,7 +52,7 @@ final class EngineOptions {
 
         options.setTimerPoolSize(1);
         options.setRpcProcessorThreadPoolSize(3);
-        // SOFAJRaft waits for this under its node lock; our transport returns immediately anyway
+        // SOFAJRaft holds its node lock while it waits for a connection; our transport returns immediately anyway
         options.setRpcConnectTimeoutMs(250);
         options.setRpcDefaultTimeout(5_000);
         options.setRpcInstallSnapshotTimeout(INSTALL_SNAPSHOT_TIMEOUTS * electionMillis);
@@ -60,10 +60,10 @@ final class EngineOptions {
 
     private static RaftOptions raft(int electionMillis) {
         RaftOptions raft = new RaftOptions();
-        raft.setSync(true); // safety; our log store always syncs anyway
-        raft.setSyncMeta(true); // safety; our vote store always syncs anyway
+        raft.setSync(true); // needed for Raft safety; our log store always syncs anyway
+        raft.setSyncMeta(true); // needed for Raft safety; our vote store always syncs anyway
         raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe); // safety: lease-based reads depend on clocks
-        // return to pre-vote, so that a partitioned member does not raise its term
+        // after an election times out, return to pre-vote, so that a partitioned member does not keep raising its term
         raft.setStepDownWhenVoteTimedout(true);
         raft.setEnableLogEntryChecksum(false); // our log store has CRC-32C per record
         raft.setMaxElectionDelayMs(electionMillis);

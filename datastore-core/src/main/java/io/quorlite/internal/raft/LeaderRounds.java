@@ -38,8 +38,8 @@ final class LeaderRounds {
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
-     * One in this many ReadIndex rounds goes to all voters, so that the leader notices a follower that has become
-     * faster.
+     * One in this many ReadIndex rounds sends heartbeats to all voters instead of only the fastest follower, so that
+     * the leader notices if another follower has become faster.
      */
     private static final int ROUNDS_PER_COMPARISON = 32;
 
@@ -146,7 +146,8 @@ final class LeaderRounds {
 
         private void confirmedBy(long follower, long index) {
             if (!result.isDone()) {
-                // If even the first response is late, the links are slow, and omitting a voter would delay every round.
+                // If even the first response is late, all links are slow. The next round then goes to all voters,
+                // because trying a single follower first would delay every round.
                 fastestFollower = ageNanos() < LATE_NANOS ? follower : NO_FOLLOWER;
                 succeed(index);
             }

@@ -34,8 +34,8 @@ final class PreferenceHandover {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * How long a leader that was asked to transfer leadership waits for the other voters' reports. It is short, because
-     * a closing member has only one second for the whole transfer.
+     * How long a leader that was asked to transfer leadership waits for the other voters to report whether they are fit
+     * to lead. The timeout is short, because a closing member has only one second for the whole transfer.
      */
     private static final Duration LEAVING_TIMEOUT = Duration.ofMillis(300);
 
@@ -53,7 +53,7 @@ final class PreferenceHandover {
     private volatile long recentLastIndex; // the end of the log two ticks ago
     private volatile boolean busy;
 
-    /** @param thread starts the transfers, which take SOFAJRaft's lock */
+    /** @param thread the executor that starts leadership transfers, because starting one takes SOFAJRaft's lock */
     PreferenceHandover(
             Supplier<Candidacy> candidacy,
             VoterConditions voters,
@@ -71,7 +71,10 @@ final class PreferenceHandover {
         this.thread = thread;
     }
 
-    /** Looks for a successor if this member is an outranked leader. Call it periodically, on one thread. Does not block. */
+    /**
+     * Looks for a voter to transfer leadership to, if this member is the leader but another voter is preferred as the
+     * leader. Call it periodically, on one thread. Does not block.
+     */
     void tick() {
         recentLastIndex = olderLastIndex;
         olderLastIndex = previousLastIndex;
@@ -119,7 +122,10 @@ final class PreferenceHandover {
         return transfers.transfer(successor.getAsLong());
     }
 
-    /** Transfers leadership to the best voter by the leader preference. If no voter is fit, chooses the most up-to-date one. */
+    /**
+     * Transfers leadership to the most preferred voter that is fit to lead. If no voter is fit, chooses the most
+     * up-to-date voter.
+     */
     CompletableFuture<Void> leave() {
         if (!candidacy.get().ranked() || !leadership.view().ready()) {
             return transfers.transfer(0);
@@ -142,7 +148,10 @@ final class PreferenceHandover {
                 voters.transport().config().memberId(), cause, candidacy.get().rank(), goalIndex);
     }
 
-    /** Replaces the reported log ends with the match indexes, because a former leader's log may end with entries that must be truncated. */
+    /**
+     * Replaces the last log index that each voter reported with this leader's match index for that voter, because a
+     * former leader's log may end with entries that must be truncated.
+     */
     private List<Report> matched(List<Report> reports) {
         return reports.stream()
                 .map(each ->

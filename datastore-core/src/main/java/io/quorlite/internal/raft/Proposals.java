@@ -111,7 +111,7 @@ final class Proposals {
     }
 
     private void proposeHere(byte[] entry, ProposalListener listener, long term) {
-        listener.sent(term); // first, because the entry may be applied before append() returns
+        listener.sent(term); // notify first: the entry may be applied before append() returns
         append(entry, term, new LocalCompletion(listener));
     }
 

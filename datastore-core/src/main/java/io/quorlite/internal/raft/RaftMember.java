@@ -234,7 +234,10 @@ final class RaftMember {
         voters.serve(() -> condition(candidacy.get(), votes.getTerm()));
     }
 
-    /** Returns this member's response to a leader that looks for a successor. Does not block. */
+    /**
+     * Reports how fit this member is to lead, for a leader that is choosing a voter to transfer leadership to. Does not
+     * block.
+     */
     private Report condition(Candidacy own, long term) {
         return new Report(
                 config.self().id(),

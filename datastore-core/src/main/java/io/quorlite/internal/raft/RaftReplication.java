@@ -87,8 +87,8 @@ public final class RaftReplication implements Replication {
     }
 
     /**
-     * Returns the data that a member announces about itself. A member with a host's peer port omits its address,
-     * because only the membership API may change that address.
+     * Returns the data that a member announces about itself. If the node agent supplies the peer port, the member omits
+     * its peer address, because only the membership API may then change that address.
      */
     static Member announced(RaftConfig config) {
         return config.port() == null ? config.self() : MemberRegistry.withoutAddress(config.self());

@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitGroupCounts {
     /**
-     * The value of the system record that counts a database's commit groups, while the log has only some chunks of the
-     * next commit group. After a restart, the database needs those chunks again.
+     * Marks a database whose next commit group has only some of its chunks in the log. Stored as the value of the
+     * system record that counts the database's commit groups. After a restart, the database needs those chunks again.
      */
     private static final Bytes INCOMPLETE = Bytes.utf8("incomplete");
 
     private final SystemStore store;
     private final StateHash hash;
-    private final TreeMap<String, Long> ids = new TreeMap<>(); // database id by record name
+    private final TreeMap<String, Long> ids =
+            new TreeMap<>(); // database id by the name of the database's system record
     private final TreeMap<Long, Long> counts = new TreeMap<>(); // commit group count by database id
     private final TreeSet<Long> incomplete = new TreeSet<>(); // ids of databases in the middle of a commit group
     private long changes;
@@ -75,7 +76,8 @@ final class CommitGroupCounts {
         long id = command.database();
         Long count = counts.get(id);
         if (count == null || command.sequence() != count + 1) {
-            return new Outcome.CommitGroupOrdered(command); // a no-op
+            return new Outcome.CommitGroupOrdered(
+                    command); // not counted: the database is unknown or the group is out of sequence
         }
         if (command.isLast()) {
             counts.put(id, command.sequence());

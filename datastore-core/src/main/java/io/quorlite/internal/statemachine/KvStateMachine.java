@@ -65,7 +65,7 @@ public final class KvStateMachine {
     }
 
     /**
-     * Creates a state machine on existing storage. It takes ownership of the two tables.
+     * Creates a state machine on existing storage. It takes ownership of {@code leases} and {@code records}.
      *
      * @param leases the leases in {@code leaseStore}, with their attached keys
      * @param records the records in {@code recordStore}

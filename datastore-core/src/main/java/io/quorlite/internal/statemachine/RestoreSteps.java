@@ -63,7 +63,8 @@ final class RestoreSteps {
         }
         Staging begun = Staging.of(begin.id(), begin.bytes());
         if (staging != null && staging.id() == begin.id()) {
-            return new Outcome.Staged(begun.equals(staging)); // a duplicate; keep any chunks staged since
+            return new Outcome.Staged(
+                    begun.equals(staging)); // this restore has already begun; keep the chunks stored so far
         }
         store.beginStaging(begun);
         staging = begun;

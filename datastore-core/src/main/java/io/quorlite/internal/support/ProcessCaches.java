@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * The caches of this process that grow under load and can be emptied afterwards. Only a node's heap thread empties them;
- * in an embedding application, they stay within their limits. Thread-safe.
+ * The caches of this process that grow under load and can be emptied afterwards. Only the node agent's
+ * {@code HeapSizer} empties them; in an embedding application, they stay within their limits. Thread-safe.
  */
 public final class ProcessCaches {
     /** A cache whose content can be dropped at any time. */

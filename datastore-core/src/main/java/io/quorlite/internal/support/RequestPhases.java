@@ -3,12 +3,12 @@ package io.quorlite.internal.support;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiver of the times at which one client request enters each phase, for the log of slow requests. The server
- * makes the receiver {@linkplain #current current} while it calls the store, and the store keeps it with the request.
- * Calls for one request come from several threads, but never concurrently. No method blocks.
+ * A listener that records when one client request enters each processing phase, for the log of slow requests. While the
+ * server calls the store, it sets the listener as the thread's {@linkplain #current current} one. The store keeps that
+ * listener with the request. Calls for one request come from several threads, but never concurrently. No method blocks.
  */
 public interface RequestPhases {
-    /** The receiver for a request that is not timed. */
+    /** The listener that records nothing, for a request that is not timed. */
     RequestPhases NONE = (phase, nowNanos) -> {};
 
     /** The phases of a request, in order. A request skips those that do not apply to it. */
@@ -19,7 +19,7 @@ public interface RequestPhases {
         HANDLE,
         /** A linearizable read waits until a quorum has confirmed the read index and this member has applied it. */
         READ_INDEX,
-        /** A read waits for a thread, or a write for a leader and a place in a log entry. */
+        /** A read waits for a thread. A write waits until a leader is known and the write is added to a log entry. */
         QUEUE,
         /** A read loads and encodes its rows. */
         READ,
@@ -41,7 +41,7 @@ public interface RequestPhases {
         }
     }
 
-    /** Returns the receiver for the request that the calling thread is starting, or {@link #NONE}. */
+    /** Returns the phase listener for the request that the calling thread is starting, or {@link #NONE}. */
     static RequestPhases current() {
         RequestPhases current = Current.OF_THREAD.get();
         return current == null ? NONE : current;

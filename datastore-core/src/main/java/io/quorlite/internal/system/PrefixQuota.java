@@ -61,7 +61,7 @@ public record PrefixQuota(Bytes prefix, long bytes, long keys, long writesPerSec
                     Bytes.wrap(Base64.getUrlDecoder().decode(record.name().substring(RECORDS.length())));
             return Optional.of(new PrefixQuota(prefix, value.getLong(), value.getLong(), value.getLong()));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            return Optional.empty(); // an embedding application can write any system record
+            return Optional.empty(); // malformed: an embedding application can write any system record
         }
     }
 

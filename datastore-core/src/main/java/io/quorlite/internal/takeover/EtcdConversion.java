@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * Converts etcd's database with its keys, history, leases, users and roles. Unlike a restore, it keeps the revision and
- * the compact revision, so clients continue where they were. One release always produces the same data from the same
- * file. Stateless.
+ * the compact revision, so clients continue where they were. The conversion is deterministic within one Quorlite
+ * release. Stateless.
  */
 public final class EtcdConversion {
     private EtcdConversion() {}

@@ -309,7 +309,7 @@ final class WatchTable {
         rounds--;
         roundsDone++;
         for (Watcher watcher : round.watchers()) {
-            if (watcher.state == Watcher.State.READING) { // not cancelled meanwhile
+            if (watcher.state == Watcher.State.READING) { // the watch was not cancelled during the history read
                 watcher.stream.move(watcher, Watcher.State.LAGGING);
                 settle(watcher, outcome);
             }

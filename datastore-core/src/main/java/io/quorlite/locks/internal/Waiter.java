@@ -104,7 +104,7 @@ public final class Waiter {
         }
         QueueEntry entry = arrival.entry();
         if (arrival.isNew() || !arrival.isFirst()) {
-            toLeave = entry; // not set if the client already held the lock, which cancelling must not release
+            toLeave = entry; // skipped if the client already held the lock: cancel must keep it
         }
         if (cancelReason != null && toLeave == null) {
             acquired.completeExceptionally(cancelReason);

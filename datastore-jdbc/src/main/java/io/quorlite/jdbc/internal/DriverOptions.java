@@ -134,7 +134,10 @@ public record DriverOptions(Transaction transaction, DateStorage dates, List<Str
         return value == null || value.isBlank() ? null : value.strip();
     }
 
-    /** Removes an option, and returns its value in lower case. The first choice is the default. */
+    /**
+     * Removes an option, and returns its value in lower case. Returns the first of {@code choices} if the option is
+     * missing.
+     */
     private static String choice(Map<String, String> options, String name, String... choices) {
         String value = Objects.requireNonNullElse(take(options, name), choices[0]);
         String chosen = value.toLowerCase(Locale.ROOT);

@@ -50,7 +50,10 @@ final class RowCursor {
         this.limit = limit == 0 ? Long.MAX_VALUE : limit;
     }
 
-    /** Returns the number of rows to request in a page, for a fetch size that is 0 if the application has set none. */
+    /**
+     * Returns the number of rows to request in a page: {@code fetchSize}, or {@code PAGE_ROWS_MAX} if the application
+     * has set no fetch size (0).
+     */
     static int pageRows(int fetchSize) {
         return fetchSize == 0 ? PAGE_ROWS_MAX : fetchSize;
     }

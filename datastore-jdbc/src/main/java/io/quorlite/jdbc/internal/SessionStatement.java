@@ -34,7 +34,7 @@ class SessionStatement extends StatementOptions {
     private List<Result> results = List.of();
     private int at; // index of the current result
     private @Nullable PagedResultSet currentResultSet;
-    private @Nullable List<Rows> keys; // null if the generated keys are rowids
+    private @Nullable List<Rows> keys; // generated keys from RETURNING; null if the keys are rowids
     private String lastSql = "";
     private List<String> batch = new ArrayList<>();
 

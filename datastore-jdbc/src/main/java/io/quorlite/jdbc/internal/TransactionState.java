@@ -163,7 +163,8 @@ public final class TransactionState {
             }
             case QUERY_ONLY -> {
                 if (wanted != null && wanted != queryOnly) {
-                    // SQLite applies the change at once, so ignoring it would let unwanted writes through
+                    // Reject a change of query_only inside a transaction. Plain SQLite applies it at once, so ignoring
+                    // it would let unwanted writes through.
                     if (session.inTransaction()) {
                         throw new SessionException(
                                 Condition.REFUSED,

@@ -80,7 +80,7 @@ public enum Condition {
             case 787 -> FOREIGN_KEY;
             case 1299 -> NOT_NULL;
             case 1555, 2067, 2579 -> UNIQUE; // primary key, unique index, rowid
-            case 3091 -> DATATYPE; // in a STRICT table
+            case 3091 -> DATATYPE; // a value of the wrong type for a column of a STRICT table
             default -> ofPrimary(sqliteCode & 0xff);
         };
     }

@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
 final class DocsCommand extends AgentCommand {
     @Override
     public ExitCode execute() {
-        // A new parser keeps the page independent of the environment and of the typed name.
+        // Use a new parser, so that the page depends neither on environment variables nor on the program name that the
+        // user typed.
         out().print(ReferencePage.of(CommandLines.create(Map.of()).getCommandSpec()));
         return ExitCode.OK;
     }

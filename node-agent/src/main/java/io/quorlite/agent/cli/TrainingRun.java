@@ -203,7 +203,8 @@ final class TrainingRun {
         begin(first);
         Host second = join(first, "newcomer");
         if (rounds > 0) {
-            // Only with a third voter does an entry commit before every follower has acknowledged it.
+            // Add a third voter, so that the training also covers entries that commit before every follower has
+            // acknowledged them.
             call(List.of(first, second, join(first, "third")), rounds, "--pki=" + new DataFolder(first.data()).pki());
         }
         if (!recordOnlyNodes) {

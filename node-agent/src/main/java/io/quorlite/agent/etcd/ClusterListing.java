@@ -49,7 +49,8 @@ record ClusterListing(long clusterId, List<Listed> members, boolean current) {
                 current = true;
             }
         } catch (ExecutionException | TimeoutException noQuorum) {
-            // A founding member that starts late needs the list before there is a quorum.
+            // Return the possibly stale member list: a founding member that starts late needs it before there is a
+            // quorum.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -114,7 +114,7 @@ public final class EtcdCommand {
         try {
             Files.writeString(Path.of("/proc/self/comm"), "etcd", StandardOpenOption.WRITE);
         } catch (IOException notLinux) {
-            // the name is only a convenience
+            // ignored: the process name is only a convenience
         }
     }
 

@@ -134,7 +134,10 @@ final class EtcdFrontEnd implements FrontEnd {
         return cost < 4 || cost > 31 ? AccessConfig.DEFAULT.bcryptCost() : (int) cost;
     }
 
-    /** As in etcd, a zero interval or timeout turns the server's pings off, and a zero minimum selects gRPC's. */
+    /**
+     * Builds the gRPC keep-alive settings from the flags. As in etcd, a zero interval or timeout turns the server's
+     * pings off, and a zero {@code --grpc-keepalive-min-time} selects gRPC's default of five minutes.
+     */
     private static KeepAlive keepAlive(FlagValues flags) {
         Duration minimum = flags.duration(GRPC_KEEPALIVE_MIN_TIME);
         Duration timeout = flags.duration(GRPC_KEEPALIVE_TIMEOUT);
@@ -178,9 +181,10 @@ final class EtcdFrontEnd implements FrontEnd {
     }
 
     /**
-     * Moves the data aside if the cluster no longer has this member and wants a new one in its place.
+     * Moves this member's data aside if the member was removed from the cluster, and the cluster expects a new member
+     * to replace it.
      *
-     * @param wiped whether {@code member} was deleted, which is how etcd's runbooks wipe a member
+     * @param wiped whether the {@code member} subdirectory was deleted, which is how etcd's runbooks wipe a member
      */
     private void moveAsideIfReplaced(boolean wiped) throws IOException, InterruptedException {
         if (!PreparedDirectory.isCommitted(folder.root())) {

@@ -132,7 +132,7 @@ record MemberBootstrap(
                     .filter(listing -> listing.member(own.memberId()).isEmpty())
                     .flatMap(listing -> listing.at(cluster.self().peerAddress()).stream())
                     .anyMatch(member -> !member.started());
-        } catch (AgentException e) { // a member with data does not depend on --initial-cluster
+        } catch (AgentException e) { // not fatal: a member with data needs no valid --initial-cluster
             LOG.debug("cannot query the members in {}", INITIAL_CLUSTER, e);
             return false;
         }

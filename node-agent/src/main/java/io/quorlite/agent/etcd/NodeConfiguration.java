@@ -61,8 +61,8 @@ final class NodeConfiguration {
         defaults.put(
                 SettingKey.BACKUP_SCHEDULE,
                 new Setting("cluster", "default")); // no backups by default: etcd's volumes are not sized for them
-        // The node replaces a hung leader after four to eight of its timeouts, and etcd after one to two of its own.
-        // Half of etcd's default is the node's default.
+        // Halve etcd's election timeout: Quorlite replaces a hung leader after four to eight election timeouts, whereas
+        // etcd does so after one to two. Halving etcd's default gives Quorlite's default.
         put(
                 SettingKey.ELECTION_TIMEOUT,
                 ELECTION_TIMEOUT,
@@ -126,7 +126,10 @@ final class NodeConfiguration {
         return List.copyOf(warnings);
     }
 
-    /** Returns the nearest value that the node supports. */
+    /**
+     * Returns the flag's value, clamped to the range from {@code min} to {@code max}. Records a warning if that changes
+     * the value.
+     */
     private long limited(EtcdFlag flag, long min, long max) {
         long wanted = flags.number(flag, 0, Long.MAX_VALUE);
         long used = Math.max(min, Math.min(wanted, max));
@@ -137,7 +140,10 @@ final class NodeConfiguration {
         return used;
     }
 
-    /** Returns the retention. etcd reads a duration in the revision mode as one revision per nanosecond. */
+    /**
+     * Converts {@code --auto-compaction-retention} to the node's retention setting. As in etcd, a duration given in
+     * revision mode counts as one revision per nanosecond.
+     */
     private String retention() {
         String text = flags.text(AUTO_COMPACTION_RETENTION);
         if (flags.text(AUTO_COMPACTION_MODE).equals("revision")) {
@@ -158,7 +164,7 @@ final class NodeConfiguration {
         return time.isZero() || time.toSeconds() > 0 ? time.toSeconds() + "s" : "1s";
     }
 
-    /** Parses a duration in Go's syntax, or in the node's, which also has days. */
+    /** Parses a duration in Go's syntax, or in {@code node-agent}'s syntax, which also accepts days. */
     private Duration nodeDuration(String text) {
         try {
             return flags.duration(AUTO_COMPACTION_RETENTION);

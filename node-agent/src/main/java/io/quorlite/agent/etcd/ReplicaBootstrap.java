@@ -58,7 +58,8 @@ record ReplicaBootstrap(Replicas replicas, EtcdPeerPort port) {
             obstacles.add("--quorlite-replicas declares only " + count + " members; raise that number");
             return null;
         }
-        // A random token gives a new cluster other IDs than any earlier one at these addresses.
+        // IDs are derived from the cluster token, so a random token keeps a new cluster from reusing the IDs of an
+        // earlier cluster at the same addresses.
         String token = UUID.randomUUID().toString();
         PeerAddress address = replicas.address(own);
         int empty = 0;

@@ -109,7 +109,10 @@ final class ReplicaKeeper implements AutoCloseable {
         }
     }
 
-    /** Removes whichever member has the replica's address, even one that has not started, and adds a new one. */
+    /**
+     * Removes any member that has this replica's address, even a member that has never started, and adds a new member
+     * at that address. Refuses if the old member still responds.
+     */
     private JoinResponse replace(int ordinal) throws InterruptedException {
         ReplicationStatus status = store.status().replication();
         if (status.leaderId() != 0 && !status.isLeader()) {

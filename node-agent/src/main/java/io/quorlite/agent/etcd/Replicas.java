@@ -48,7 +48,7 @@ final class Replicas {
     /**
      * Returns the declared members, or empty if the flag is not set.
      *
-     * @throws AgentException if the other flags do not fit
+     * @throws AgentException if the other flags are incompatible with {@code --quorlite-replicas}
      */
     static Optional<Replicas> of(FlagValues flags) {
         if (!flags.isSet(QUORLITE_REPLICAS)) {
@@ -90,7 +90,7 @@ final class Replicas {
     }
 
     /**
-     * Returns the declared number of members. A file is read again each time.
+     * Returns the declared number of members. If the flag names a file, each call reads that file again.
      *
      * @throws IOException if the file is unreadable, or the number is invalid
      */
@@ -109,7 +109,7 @@ final class Replicas {
         return Integer.parseInt(text);
     }
 
-    /** Returns this member's number. The first member has 0. */
+    /** Returns this member's StatefulSet ordinal, which is 0 for the first member. */
     int ordinal() {
         return ordinal;
     }
@@ -130,7 +130,10 @@ final class Replicas {
                 .toList();
     }
 
-    /** Returns whether a quorum of this member's cluster confirms that the cluster does not include it. Blocks. */
+    /**
+     * Returns whether this member is missing from a peer's member list that a quorum of its cluster has confirmed.
+     * Blocks.
+     */
     boolean isDropped(long clusterId, long memberId, PeerClient client) throws IOException, InterruptedException {
         try {
             return ClusterListing.fetchAll(

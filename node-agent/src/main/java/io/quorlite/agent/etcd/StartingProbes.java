@@ -26,9 +26,9 @@ final class StartingProbes implements AutoCloseable {
     /**
      * Binds the ports.
      *
-     * @param passesStartupProbe whether the kubelet's first readiness request succeeds. kubeadm's startup probe is that
-     *     request, and kills the container after four minutes of failures. The readiness probe begins only after the
-     *     startup probe has passed, and fails.
+     * @param passesStartupProbe whether the kubelet's first readiness request succeeds. Under kubeadm, that request is
+     *     the startup probe, and the kubelet kills the container if the probe fails for four minutes. The readiness
+     *     probe begins only after the startup probe has passed, and it fails while the member is starting.
      */
     StartingProbes(List<EtcdPeerPort> ports, boolean passesStartupProbe) {
         this.startupProbePending = new AtomicBoolean(passesStartupProbe);

@@ -42,10 +42,16 @@ final class HeapPolicy {
     /** The minimum time between two full garbage collections that shrink the heap of a node with little load. */
     private static final long SHRINK_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A collection of up to this many live bytes counts as short, even if a busy host has slowed down the last one. */
+    /**
+     * The live heap size up to which a full collection is assumed to pause the node only briefly, even if the last
+     * collection was slow because the host was busy.
+     */
     private static final long SHORT_COLLECTION_BYTES = 48L << 20;
 
-    /** The pause for each live byte that is assumed before the first requested collection: 10 ms for each MiB. */
+    /**
+     * The GC pause per live byte that is assumed until a requested full collection has been measured: about 10 ms per
+     * MiB.
+     */
     private static final double ASSUMED_NANOS_PER_BYTE = 10;
 
     /**
@@ -129,7 +135,7 @@ final class HeapPolicy {
     /** Returns the percentage of the old generation to keep free after any full collection, including the JVM's own. */
     int freePercent() {
         if (dropCaches) {
-            return 0; // the earlier load has touched the free heap pages, so they would stay resident if they were kept
+            return 0; // keep no free pages: the earlier load has made them resident
         }
         long target = isQuiet() ? targetBytes(0) : targetBytes(BUSY_HEADROOM_BYTES);
         return (int) (100 - 100 * last.liveBytes / target);

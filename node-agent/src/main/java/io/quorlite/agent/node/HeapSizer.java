@@ -122,7 +122,7 @@ final class HeapSizer {
     private void setFreeRatio(int percent) {
         if (percent != freePercent) {
             freePercent = percent;
-            options.setVMOption("MinHeapFreeRatio", "0"); // the JVM rejects a minimum above the maximum
+            options.setVMOption("MinHeapFreeRatio", "0"); // reset first: the JVM rejects a minimum above the maximum
             options.setVMOption("MaxHeapFreeRatio", Integer.toString(percent));
             options.setVMOption("MinHeapFreeRatio", Integer.toString(percent));
         }

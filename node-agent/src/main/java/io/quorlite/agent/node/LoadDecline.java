@@ -10,7 +10,10 @@ import java.util.Arrays;
 final class LoadDecline {
     private static final int WINDOW_SAMPLES = 30;
 
-    /** The least allocation within one window that counts as load. A few writes a second allocate a third of it. */
+    /**
+     * The minimum number of bytes allocated within one 30-second window that counts as load. A few writes per second
+     * allocate a third of this amount.
+     */
     private static final long LOAD_BYTES_MIN = 48L << 20;
 
     /**

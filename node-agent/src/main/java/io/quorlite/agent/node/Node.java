@@ -127,7 +127,8 @@ final class Node implements AutoCloseable {
         if (security != null) {
             register(components, security).begin(store);
         }
-        // registered before the client ports, so that it stops after them and uploads the last writes
+        // Register the continuous backup before the client ports, so that it stops after they close and uploads the
+        // last writes.
         ContinuousBackup continuous = register(
                 components,
                 ContinuousBackup.start(

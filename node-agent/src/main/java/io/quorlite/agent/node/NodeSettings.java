@@ -87,8 +87,9 @@ public record NodeSettings(
     public static final long REQUEST_LIMIT_MIN = 64 << 10;
 
     /**
-     * The highest value that {@code requests.maxBytes} may be set to. Forwarding between members supports requests of
-     * this size, whatever value and heap each member has. The limit of the {@code etcd} command grows with the heap.
+     * The highest value that {@code requests.maxBytes} may be set to. Members can forward requests of this size to each
+     * other, regardless of each member's setting and heap size. The {@code etcd} command has its own limit, which grows
+     * with the heap.
      */
     private static final long REQUEST_LIMIT_MAX = 10 << 20;
 
@@ -225,7 +226,10 @@ public record NodeSettings(
         return text.isEmpty() ? null : checked(config, SettingKey.LISTEN_SQL, text);
     }
 
-    /** Any address is allowed without TLS, because the port gives no access to data. */
+    /**
+     * Parses the metrics listen address, or returns null if none is set. Any address is allowed without TLS, because
+     * the metrics port gives no access to data.
+     */
     private static @Nullable PeerAddress metricsAddress(Configuration config) {
         String text = config.text(SettingKey.LISTEN_METRICS).strip();
         if (text.startsWith("https://")) {

@@ -107,7 +107,7 @@ final class Registration implements AutoCloseable {
 
     private void publishRole(long id, boolean arbiter)
             throws ExecutionException, TimeoutException, InterruptedException {
-        awaitsFinalize = arbiter; // set before the cluster version is read, so that no change of that version is missed
+        awaitsFinalize = arbiter; // set first, so that no change of the cluster version is missed
         if (arbiter && !store.version().reaches(0, 4).get(CALL_SECONDS, TimeUnit.SECONDS)) {
             LOG.warn(
                     "cluster.role is arbiter, but that needs cluster version 0.4, so this node is an ordinary member for now."

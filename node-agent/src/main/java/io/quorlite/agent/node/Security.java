@@ -105,7 +105,10 @@ final class Security implements AutoCloseable {
                 settings.certificateHosts(), settings.certificateLifetime(), RenewalSettings.RENEW_AT);
     }
 
-    /** Reissues the node's certificate in the background if its extra DNS names and addresses differ from these. */
+    /**
+     * Reissues the node's certificate in the background if its extra DNS names and IP addresses differ from
+     * {@code names}.
+     */
     void extraNames(List<String> names) {
         certificates.setHosts(settings.certificateHosts(names));
     }

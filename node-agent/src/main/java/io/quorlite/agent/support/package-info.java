@@ -1,4 +1,7 @@
-/** Code that the other groups share, the demo, and the training run. */
+/**
+ * Code that the agent's other packages share, the {@code demo} command's cluster, and the training run that builds the
+ * JVM's CDS archive or AOT cache.
+ */
 @NullMarked
 package io.quorlite.agent.support;
 

@@ -88,7 +88,7 @@ final class ClientSocket implements ByteStream, AutoCloseable {
         try {
             selector.select(ready -> {}, TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + 1);
         } catch (ClosedSelectorException e) {
-            // The caller notices when it uses the socket.
+            // The socket was closed. The caller's next read or write reports that.
         }
     }
 
@@ -107,7 +107,7 @@ final class ClientSocket implements ByteStream, AutoCloseable {
         try (channel) {
             selector.close();
         } catch (IOException e) {
-            // The descriptors are released anyway.
+            // Ignore the error: the file descriptors are released even if closing fails.
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * The thread exits after the last connection has closed. Thread-safe.
  */
 final class ConnectionMonitor {
-    private static final Set<GrpcConnection> OPEN = new HashSet<>(); // also guards the next field
+    private static final Set<GrpcConnection> OPEN = new HashSet<>(); // its lock also guards the field "running"
     private static boolean running;
 
     private ConnectionMonitor() {}
@@ -47,7 +47,8 @@ final class ConnectionMonitor {
                 }
                 open.forEach(GrpcConnection::tick);
             } catch (InterruptedException | OutOfMemoryError e) {
-                // Open connections still need the thread. The application may recover from its lack of memory.
+                // Keep this thread running, because open connections still need it. The application may recover from an
+                // OutOfMemoryError.
             }
         }
     }

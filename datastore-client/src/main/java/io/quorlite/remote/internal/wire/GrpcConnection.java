@@ -33,7 +33,10 @@ public final class GrpcConnection implements AutoCloseable {
     /** The buffer size in bytes, which is enough for an incomplete HTTP/2 frame plus a decrypted TLS record. */
     private static final int BUFFER_BYTES = 3 * Http2Codec.FRAME_BYTES_MAX;
 
-    /** The time after a read for which {@link #poll} skips its system call, as it does between back-to-back calls. */
+    /**
+     * How long after a socket read {@link #poll} does not read again. This saves a system call between back-to-back
+     * gRPC calls.
+     */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
@@ -54,7 +57,7 @@ public final class GrpcConnection implements AutoCloseable {
 
     private final ByteStream stream;
     private final Http2Codec codec = new Http2Codec();
-    private final ByteBuffer in; // ready to be written to
+    private final ByteBuffer in; // received bytes; kept in write mode (not flipped)
     private final ByteBuffer out =
             ByteBuffer.allocate(2 * Http2Codec.FRAME_BYTES_MAX).flip();
     private @Nullable GrpcStatus closed;
@@ -142,7 +145,7 @@ public final class GrpcConnection implements AutoCloseable {
             }
             codec.start(headers, listener);
             flush();
-            if (in.position() > 0 || stream.hasBufferedInput()) { // left over from the TLS handshake
+            if (in.position() > 0 || stream.hasBufferedInput()) { // server bytes that arrived with the TLS handshake
                 read();
             }
         } finally {
@@ -226,8 +229,9 @@ public final class GrpcConnection implements AutoCloseable {
     }
 
     /**
-     * Replies to the server's pings, and detects an unreachable server. Called once a second. Counts its calls instead
-     * of reading a clock, so that a pause of this process does not count against the server.
+     * Replies to the server's pings, and detects an unreachable server. Called once a second. Measures idle time by
+     * counting ticks instead of reading a clock, so that a pause of this process does not make the server look
+     * unreachable.
      */
     void tick() {
         readAvailable();
@@ -300,7 +304,10 @@ public final class GrpcConnection implements AutoCloseable {
         }
     }
 
-    /** Returns the reason for a failed write. The server may have sent a status or a TLS alert before it closed. */
+    /**
+     * Returns the exception to report for a failed write: the error of one more socket read, or else
+     * {@code writeFailure}. The server may have sent a gRPC status or a TLS alert before it closed the connection.
+     */
     private IOException explain(IOException writeFailure) {
         try {
             receive();

@@ -15,7 +15,7 @@ final class TlsStream implements ByteStream {
     private final ClientSocket socket;
     private final SSLEngine engine;
     private final ByteBuffer nothing = ByteBuffer.allocate(0);
-    private final ByteBuffer received; // ready to be read from, as is the next buffer
+    private final ByteBuffer received; // "received" and "unsent" are kept in read mode (flipped)
     private final ByteBuffer unsent;
 
     private TlsStream(ClientSocket socket, SSLEngine engine) {
@@ -97,7 +97,7 @@ final class TlsStream implements ByteStream {
         return received.hasRemaining();
     }
 
-    /** Also sends the messages of a handshake or a key update. */
+    /** Encrypts and writes {@code source}, and also sends any pending messages of a TLS handshake or key update. */
     @Override
     public boolean write(ByteBuffer source) throws IOException {
         while (socket.write(unsent)) {
@@ -137,7 +137,7 @@ final class TlsStream implements ByteStream {
             wrap(nothing);
             socket.write(unsent);
         } catch (IOException e) {
-            // The connection is about to be closed.
+            // Ignore a failure to send the alert: the connection is about to be closed.
         }
         return failure;
     }

@@ -1,7 +1,8 @@
 package io.quorlite.internal.backup.changes;
 
 /**
- * A member's state after it had applied a log entry.
+ * A record of when a member applied a log entry, and of the member's state after that entry. Continuous backups use
+ * these records to give log entries a time.
  *
  * @param stateHash the cumulative hash of all changes up to that entry
  * @param millis the member's wall clock at that moment, so no entry up to {@code index} was committed later

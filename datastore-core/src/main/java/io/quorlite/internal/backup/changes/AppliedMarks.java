@@ -9,11 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** The times at which a member applied its recent log entries, which carry no time themselves. Never empty. Thread-safe. */
 final class AppliedMarks {
     /**
-     * The precision of an entry's time. A second is a multiple of this value, so a restore to a whole second is exact.
+     * The precision, in milliseconds, with which the apply time of a log entry is recorded. It divides one second
+     * evenly, so a point-in-time restore to a whole second is exact.
      */
     static final long SLOT_MILLIS = 100;
 
-    /** The maximum number of marks. Beyond it every second mark is dropped, and the remaining marks cover wider ranges of time. */
+    /**
+     * The maximum number of recorded apply times (marks). At the limit, adjacent marks are merged in pairs, so each
+     * remaining mark covers a longer time span.
+     */
     static final int MARKS_MAX = 16_384;
 
     private final TreeMap<Long, AppliedMark> marks = new TreeMap<>(); // by log index
@@ -51,7 +55,10 @@ final class AppliedMarks {
         return marks.lastEntry().getValue();
     }
 
-    /** Returns the newest mark after {@code index} that passes the test, or null if there is none. */
+    /**
+     * Returns the newest apply-time record whose log index is above {@code index} and that passes {@code test}, or null
+     * if there is none.
+     */
     @Nullable AppliedMark newestAfter(long index, Predicate<AppliedMark> test) {
         AppliedMark mark = newest();
         while (mark != null && mark.index() > index) {
@@ -68,17 +75,23 @@ final class AppliedMarks {
         return entry == null ? null : entry.getValue();
     }
 
-    /** Returns the first mark at or after {@code index}, which must not exceed the index of the newest mark. */
+    /**
+     * Returns the apply-time record that covers the log entry {@code index}: the first record at or after that index.
+     * {@code index} must not exceed the index of the newest record.
+     */
     synchronized AppliedMark covering(long index) {
         return marks.tailMap(index, true).firstEntry().getValue();
     }
 
-    /** Returns the marks from the one that covers {@code index} on, or only the newest mark if {@code index} is later. */
+    /**
+     * Returns the apply-time records whose log index is at least {@code index}, in log order. If there are none,
+     * returns only the newest record.
+     */
     synchronized List<AppliedMark> from(long index) {
         return List.copyOf(marks.tailMap(Math.min(index, marks.lastKey()), true).values());
     }
 
-    /** Drops the marks up to {@code index}, except the newest. */
+    /** Discards the apply-time records up to the log index {@code index}, but always keeps the newest record. */
     synchronized void forgetUpTo(long index) {
         marks.headMap(Math.min(index, marks.lastKey() - 1), true).clear();
     }

@@ -22,9 +22,8 @@ public final class ChangeClock {
     private final ChangeCursor unmarked;
     private final long process = ThreadLocalRandom.current().nextLong();
 
-    private volatile long liveIndex =
-            Long.MAX_VALUE; // this member applied the entries up to this index late, or at an unknown time
-    private volatile @Nullable Long leaderOffset; // the leader's wall clock minus this member's steady clock
+    private volatile long liveIndex = Long.MAX_VALUE; // apply times up to this log index may be late or unknown
+    private volatile @Nullable Long leaderOffset; // the leader's wall clock minus this member's monotonic clock
     private long comparedIndex; // guarded by this
 
     ChangeClock(CommittedLog log, StoreState state, LongSupplier millis, LongSupplier steadyMillis) {
@@ -43,7 +42,10 @@ public final class ChangeClock {
         marks.add(mark(true));
     }
 
-    /** Returns the newest applied entry, even if it came with a snapshot or its batch has not been noted yet. */
+    /**
+     * Returns the apply-time record of the newest applied log entry. If that entry has no record yet, for example
+     * because it came with a snapshot, first creates one with the current time.
+     */
     AppliedMark newest() {
         if (state.position().appliedIndex() > marks.newest().index()) {
             applied();
@@ -69,7 +71,10 @@ public final class ChangeClock {
         liveIndex = newest().index();
     }
 
-    /** Returns the newest time mark that this member has applied, or null. */
+    /**
+     * Returns the leader's latest record of its apply times (a time mark) that this member has applied, or null if
+     * there is none.
+     */
     @Nullable TimeMark recorded() {
         SystemRecord stored = state.records().get(TimeMark.RECORD);
         return stored == null ? null : TimeMark.decode(stored.value());
@@ -95,7 +100,8 @@ public final class ChangeClock {
                         <= TimeMark.SKEW_MILLIS) {
             return null;
         }
-        // an applied change that the log has not stored yet is invisible to the cursor, so the mark must not skip it
+        // if the cursor found no change, start where it stopped reading: it cannot see a change that is applied but not
+        // yet stored in the log, and that change needs a time too
         long firstIndex = change.orElse(previous == null ? 1 : Math.min(unmarked.readIndex() + 1, newest.index()));
         TimeMark next = TimeMark.after(previous, history, process, term, firstIndex, marks.from(firstIndex));
         // the condition rejects a deposed leader's mark that arrives after its successor's
@@ -119,7 +125,10 @@ public final class ChangeClock {
         marks.forgetUpTo(index);
     }
 
-    /** Returns how far the leader's clock was ahead of this member's at the latest time mark, in milliseconds; 0 if unknown. */
+    /**
+     * Returns how far the leader's wall clock is estimated to be ahead of this member's, in milliseconds; 0 if unknown.
+     * The estimate comes from the apply times that the leader last wrote to the log.
+     */
     public long leaderAheadMillis() {
         Long offset = leaderOffset;
         return offset == null ? 0 : offset - (millis.getAsLong() - steadyMillis.getAsLong());

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 final class ChangeCursor {
     private final CommittedLog log;
     private final AppliedMarks marks;
-    private long unchangedFrom; // the entries after unchangedFrom and up to unchangedTo hold no client's change
+    private long unchangedFrom; // no client data changed in (unchangedFrom, unchangedTo]
     private long unchangedTo;
 
     ChangeCursor(CommittedLog log, AppliedMarks marks) {
@@ -40,8 +40,8 @@ final class ChangeCursor {
     }
 
     /**
-     * Returns the log index up to which the latest {@code firstAfter} call found no change to clients' data. That is
-     * the call's start index if it passed no entry.
+     * Returns the log index up to which the latest {@code firstAfter} call found no change to clients' data. If that
+     * call skipped no entry, the result is the index that the call was given.
      */
     synchronized long readIndex() {
         return unchangedTo;

@@ -136,7 +136,10 @@ public final class ChangeFeed implements AutoCloseable {
         return clock.newest().index();
     }
 
-    /** Returns the member's current position, whose revision is visible to readers. */
+    /**
+     * Returns the member's current applied index and revisions, after waiting until that revision is visible to
+     * readers.
+     */
     public StorePosition position() {
         StorePosition position = state.position();
         state.awaitVisible();
@@ -174,7 +177,10 @@ public final class ChangeFeed implements AutoCloseable {
         return index < appliedIndex() ? unconsumed.firstAfter(index) : OptionalLong.empty();
     }
 
-    /** Returns this member's wall clock at the time when it applied an entry that is not yet consumed. */
+    /**
+     * Returns the wall-clock time at which this member applied the log entry {@code index}. The entry must not have
+     * been reported as backed up through {@code consumed}.
+     */
     public long appliedMillis(long index) {
         return marks.covering(index).millis();
     }
@@ -213,7 +219,8 @@ public final class ChangeFeed implements AutoCloseable {
         try {
             Files.deleteIfExists(copy);
             long index = snapshots.copyTo(copy);
-            // The SQL databases were copied after the keys. The entries up to now bring all of them to the same index.
+            // The SQL databases were copied after the keys, so they may be at later log indexes. Include the entries
+            // applied up to now: replaying them brings the keys and all databases to the same index.
             state.awaitVisible();
             AppliedMark last = clock.newest();
             Range range = new Range(index, index < last.index() ? awaitStored(last) : last, recorded);
@@ -242,8 +249,8 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     /**
-     * Waits until the newest time mark has the Raft log ID {@code history}, and returns that mark. Returns null on
-     * timeout; a leader of release 0.3 never writes time marks.
+     * Waits until the leader's newest record of its apply times (a time mark) has the Raft log ID {@code history}, and
+     * returns that mark. Returns null on timeout; a leader of release 0.3 never writes time marks.
      */
     private @Nullable TimeMark awaitMarkOf(String history, Duration wait) throws IOException {
         long endNanos = System.nanoTime() + wait.toNanos();
@@ -265,10 +272,11 @@ public final class ChangeFeed implements AutoCloseable {
     private final class Range {
         private final long after;
         private final AppliedMark last;
-        private final @Nullable TimeMark recorded; // the newest time mark, read before the field last was determined
+        private final @Nullable TimeMark
+                recorded; // the leader's newest TimeMark, read before this range's end was chosen
         private final EntryTimes times = new EntryTimes();
         private long lastIndex;
-        private long lastChange; // 0 if the range has no client's change
+        private long lastChange; // index of the last entry that changes client data; 0 if none
 
         Range(long after, AppliedMark last, @Nullable TimeMark recorded) {
             this.after = after;
@@ -277,7 +285,11 @@ public final class ChangeFeed implements AutoCloseable {
             this.lastIndex = last.index();
         }
 
-        /** Reads the entries after {@code from}, until the range is complete and its last change has a time. */
+        /**
+         * Reads the log entries after {@code from} up to the end of this range, which is cut short at {@code bytesMax}
+         * bytes. Then reads on, for at most {@code markWait}, until it finds the time that the leader recorded for the
+         * range's last data change.
+         */
         void scan(long from, long bytesMax, Duration markWait) throws IOException {
             long bytes = 0;
             long index = from;
@@ -358,7 +370,7 @@ public final class ChangeFeed implements AutoCloseable {
 
         private AppliedMark ownMark(long index) {
             AppliedMark mark = marks.covering(index);
-            return mark.index() > last.index() ? last : mark; // a later batch may have replaced the last mark
+            return mark.index() > last.index() ? last : mark; // a later batch may have merged "last" into a newer mark
         }
     }
 
@@ -447,7 +459,10 @@ public final class ChangeFeed implements AutoCloseable {
         }
     }
 
-    /** Stops retaining the log, and makes calls in progress fail. */
+    /**
+     * Closes the feed: lets the Raft log discard the entries that it retained for the backup, and makes calls in
+     * progress fail.
+     */
     @Override
     public synchronized void close() {
         if (!closed) {

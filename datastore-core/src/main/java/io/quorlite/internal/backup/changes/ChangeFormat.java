@@ -33,18 +33,25 @@ final class ChangeFormat {
     private static final int ENTRY = 1;
     private static final int ENTRY_WITH_HASH = 2;
 
-    /** The kind of note that chains a segment to its predecessor. */
+    /**
+     * The type code of a note (a record that is not a log entry) that holds the state hash before the segment's first
+     * entry. That hash links the segment to the previous segment.
+     */
     static final long PREDECESSOR = 1;
 
-    /** The kind of note that says how precise the times of the following entries are. */
+    /**
+     * The type code of a note (a record that is not a log entry) that states how precise the timestamps of the
+     * following log entries are.
+     */
     static final long PRECISION = 2;
 
     /** The value of {@code earliestMillis} for an exact time, which the leader noted when the entry was committed. */
     static final long EXACT = -1;
 
     /**
-     * The value of {@code earliestMillis} for the time at which the uploading member applied the entry, which may be
-     * later than the commit. It is the default until a stream's first {@code PRECISION} note.
+     * The value of {@code earliestMillis} which means that an entry's timestamp is the time at which the member that
+     * uploads the backup applied the entry. That time may be later than the commit. This value is the default until a
+     * stream's first {@code PRECISION} record.
      */
     static final long BY_UPLOADER = -2;
 

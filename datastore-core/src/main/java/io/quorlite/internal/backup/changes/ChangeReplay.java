@@ -45,7 +45,7 @@ public final class ChangeReplay implements AutoCloseable {
     private @Nullable String mismatch;
     private @Nullable Omitted omitted;
 
-    private boolean segmentVerified = true; // whether a hash of the latest segment has matched
+    private boolean segmentVerified = true; // whether a state hash in the latest segment matched the replay
     private boolean changedSinceGood;
     private long goodRevision;
     private long goodMillis;
@@ -53,8 +53,8 @@ public final class ChangeReplay implements AutoCloseable {
     /**
      * The first change that a point-in-time replay has omitted.
      *
-     * @param earliestMillis the start of the range up to {@code millis} in which the change was committed; {@code Long.MAX_VALUE} if
-     *     {@code millis} is precise
+     * @param earliestMillis the earliest time at which the change may have been committed, with {@code millis} as the
+     *     latest; {@code Long.MAX_VALUE} if {@code millis} is precise
      * @param byUploader whether the times are those at which the uploader applied the change, which may be late
      */
     public record Omitted(long earliestMillis, long millis, boolean byUploader) {}
@@ -121,8 +121,8 @@ public final class ChangeReplay implements AutoCloseable {
     }
 
     /**
-     * Applies the new entries of a segment, up to {@code point}. Returns whether {@code point} was reached, after which only segments with
-     * other times for the same entries may be applied.
+     * Applies the new entries of a segment, up to {@code point}. Returns whether {@code point} was reached. After that,
+     * the caller may only apply a segment that holds the same log entries with different timestamps.
      *
      * @param segment a stream whose integrity the caller has already verified, because this method may stop before its end
      * @throws DamagedBackupException if the segment does not continue the entries applied so far
@@ -181,7 +181,8 @@ public final class ChangeReplay implements AutoCloseable {
         if (revision() < point.revision()) {
             return true;
         }
-        // the hash differs if the entry has commands after the wanted revision
+        // a mismatch is no error here: the replay skips the entry's commands after the target revision, which changes
+        // the hash
         segmentVerified |= Objects.equals(next.stateHash(), replica.position().stateHash());
         return false;
     }
@@ -217,7 +218,10 @@ public final class ChangeReplay implements AutoCloseable {
         goodMillis = millis;
     }
 
-    /** Returns whether the last applied change is not before {@code point}. */
+    /**
+     * Returns whether the replay has reached {@code point}: either it has applied the point's last log index, or it has
+     * applied the point's first log index and its last change is at or after the point's time.
+     */
     public boolean covers(RecoveryPoint point) {
         return appliedIndex() >= point.lastIndex()
                 || (appliedIndex() >= point.firstIndex() && point.millis() <= millis);
@@ -232,12 +236,15 @@ public final class ChangeReplay implements AutoCloseable {
         return segmentVerified || mismatch != null || (!changedSinceGood && covers(point));
     }
 
-    /** Returns the change at which the latest segment stopped, or null if the segment ended otherwise. */
+    /**
+     * Returns the first change that the replay of the latest segment omitted for being after the recovery point.
+     * Returns null if that replay stopped for another reason.
+     */
     public @Nullable Omitted omitted() {
         return omitted;
     }
 
-    /** Returns the ID of the Raft log. */
+    /** Returns the ID of the Raft log from which the replayed base backup and segments come. */
     public String history() {
         return origin.history();
     }

@@ -9,7 +9,10 @@ import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.replication.CommittedEntry;
 import java.util.List;
 
-/** Separates the log entries that can change the content of a backup from the cluster's own upkeep. */
+/**
+ * Distinguishes the log entries that can change the content of a backup from internal entries, such as logins and lease
+ * checkpoints.
+ */
 final class ClientChanges {
     private ClientChanges() {}
 

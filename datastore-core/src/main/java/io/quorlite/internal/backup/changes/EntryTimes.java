@@ -22,7 +22,8 @@ final class EntryTimes {
     private final List<ClockBreak> breaks = new ArrayList<>();
 
     /**
-     * Adds the next mark in log order. Ignores a mark if another mark with the same predecessor was added before it.
+     * Adds the apply times that the leader recorded in {@code mark}. Call it in log order. Ignores the mark if it
+     * overlaps the entries that earlier marks cover, as happens if two marks have the same predecessor.
      */
     void add(TimeMark mark) {
         if (mark.previousIndex() < coveredIndex()) {
@@ -32,12 +33,15 @@ final class EntryTimes {
         breaks.addAll(mark.breaks());
     }
 
-    /** Returns the last entry that has a time, or 0. */
+    /** Returns the highest log index whose apply time is known, or 0 if none is known. */
     long coveredIndex() {
         return slots.isEmpty() ? 0 : slots.lastKey();
     }
 
-    /** Returns the time of an entry that the leader of {@code term} created, or null if no mark covers the entry. */
+    /**
+     * Returns the commit time of the log entry with this index and term, or null if the leader's recorded times do not
+     * cover the entry.
+     */
     @Nullable Time of(long index, long term) {
         var found = slots.ceilingEntry(index);
         if (found == null) {

@@ -145,7 +145,10 @@ final class OfflineReplica implements AutoCloseable {
         }
     }
 
-    /** The application of one entry to the key-value store, and the work that it leaves for afterwards. */
+    /**
+     * A write that applies one log entry to the key-value store, and records the follow-up work, such as commit groups
+     * to apply or a backup to load.
+     */
     static final class Effects implements StoreState.Batch {
         private final CommittedEntry entry;
         private final long revisionMax;

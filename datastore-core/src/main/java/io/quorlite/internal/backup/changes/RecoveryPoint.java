@@ -9,7 +9,7 @@ package io.quorlite.internal.backup.changes;
  * @param lastIndex the replay omits the first change after this log entry, and all later entries
  */
 public record RecoveryPoint(long millis, long revision, long firstIndex, long lastIndex) {
-    /** The end of the changes. */
+    /** The recovery point without a limit: the replay applies all changes. */
     public static final RecoveryPoint LATEST = atTime(Long.MAX_VALUE);
 
     public static RecoveryPoint atTime(long millis) {
@@ -20,7 +20,10 @@ public record RecoveryPoint(long millis, long revision, long firstIndex, long la
         return new RecoveryPoint(Long.MAX_VALUE, revision, 0, Long.MAX_VALUE);
     }
 
-    /** Returns this point, limited to a range of log entries. */
+    /**
+     * Returns a copy of this recovery point with {@code first} as its {@code firstIndex} and {@code last} as its
+     * {@code lastIndex}.
+     */
     public RecoveryPoint within(long first, long last) {
         return new RecoveryPoint(millis, revision, first, last);
     }

@@ -62,7 +62,8 @@ record TimeMark(
      * Builds the mark that follows {@code previous}.
      *
      * @param firstIndex the first entry that needs a time
-     * @param applied the leader's own marks, from the one that covers {@code firstIndex} on
+     * @param applied the leader's in-memory records of its apply times, starting with the record that covers
+     *     {@code firstIndex}
      */
     static TimeMark after(
             @Nullable TimeMark previous,
@@ -152,7 +153,7 @@ record TimeMark(
         }
     }
 
-    /** Returns the marks among an entry's proposals. */
+    /** Returns the time marks that the proposals of one log entry write to the system records. */
     static List<TimeMark> in(List<Proposal> proposals) {
         List<TimeMark> found = new ArrayList<>();
         for (Proposal proposal : proposals) {

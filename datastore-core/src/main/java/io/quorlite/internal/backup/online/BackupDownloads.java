@@ -25,8 +25,8 @@ public final class BackupDownloads {
     private static final int CONCURRENT_DOWNLOADS_MAX = 2;
 
     /**
-     * The rate from which a download's first deadline is computed: {@link #GRACE_SECONDS} plus the time that its file
-     * takes at this rate. A slower download continues while its channel's position advances.
+     * The download rate that determines a download's initial deadline, which is {@link #GRACE_SECONDS} plus the time
+     * needed to send the file at this rate. A slower download gets extensions while it makes progress.
      */
     static final long BYTES_PER_SECOND_MIN = 256 << 10;
 
@@ -53,7 +53,11 @@ public final class BackupDownloads {
             this.endNanos = endNanos;
         }
 
-        /** Returns whether the deadline has passed without progress since the last extension, or else extends it. */
+        /**
+         * Returns true if the download's deadline has passed and fewer than {@code PROGRESS_BYTES_MIN} bytes were read
+         * since the deadline was last extended. If the deadline has passed but enough bytes were read, extends the
+         * deadline.
+         */
         boolean isStalled(long nowNanos) throws IOException {
             if (nowNanos - endNanos <= 0) {
                 return false;

@@ -79,7 +79,7 @@ public final class BoltCheck {
             if (page.isBranch()) {
                 tree(claim(page.childPage(element)), key, next, depth + 1);
             } else {
-                byte[] value = page.value(element); // checks the value's bounds
+                byte[] value = page.value(element); // throws if the value lies outside the page
                 if (page.isBucket(element)) {
                     tree(bucketRoot(value), null, null, depth + 1);
                 }

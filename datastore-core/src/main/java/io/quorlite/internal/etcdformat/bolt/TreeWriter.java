@@ -69,7 +69,8 @@ final class TreeWriter {
         }
 
         void add(Element element) throws IOException {
-            // Hold back enough elements that the next page, together with the new element, has its minimum number.
+            // If the page is full, write it, but hold back enough elements that they and the new element give the next
+            // page at least keptMin elements.
             int written = elements.size() + 1 - keptMin;
             if (bytes + element.bytes() > output.pageSize() && written >= keptMin) {
                 write(written);

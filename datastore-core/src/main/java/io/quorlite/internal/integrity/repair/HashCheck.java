@@ -40,7 +40,7 @@ public final class HashCheck {
     private final HashTrail trail;
     private final Runnable outvoted;
     private final TreeMap<Long, Hashes> reportedHashes =
-            new TreeMap<>(); // by member, since becoming leader; guarded by itself
+            new TreeMap<>(); // hashes received as leader, by member id; guarded by itself
     private volatile int differingChecks; // consecutive checks that found a difference; written by the timer
 
     /**

@@ -85,7 +85,8 @@ public final class Rebuild implements AutoCloseable {
     private final Service service;
     private final Consumer<Throwable> fatal;
     private @Nullable Thread worker; // guarded by this
-    private final CompletableFuture<Void> atStart = new CompletableFuture<>(); // completes with the first rebuild
+    private final CompletableFuture<Void> atStart =
+            new CompletableFuture<>(); // completes when the first rebuild ends; awaited at startup
     private final AtomicLong done = new AtomicLong();
     private volatile boolean closed;
     // the last logged reason for a delay; only the worker thread uses this field and backoffEndNanos

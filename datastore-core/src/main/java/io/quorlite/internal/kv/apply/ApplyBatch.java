@@ -83,7 +83,7 @@ public final class ApplyBatch implements StoreState.Batch {
      */
     public record EntryResults(long term, List<Proposal> proposals, List<Outcome> outcomes) {}
 
-    /** A commit group, with its approximate size in bytes and the index and term of that entry. */
+    /** A commit group, with its approximate size in bytes and the index and term of the log entry that contains it. */
     public record OrderedCommitGroup(SqlEntry group, long bytes, long index, long term) {}
 
     @Override
@@ -104,7 +104,7 @@ public final class ApplyBatch implements StoreState.Batch {
         store.commit(entry.index(), entry.term(), machine.stateHash(), () -> {
             metrics.committed(System.nanoTime() - begunNanos);
             if (machine.publishAuth()) {
-                hub.rightsChanged(); // before publishing, so that unauthorized watches get no events
+                hub.rightsChanged(); // cancel unauthorized watches before the events are published
             }
             events.publish(hub);
         });

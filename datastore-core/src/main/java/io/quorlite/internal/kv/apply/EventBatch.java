@@ -33,7 +33,10 @@ final class EventBatch {
         events.addAll(added);
     }
 
-    /** Notes the store's revision after a compaction, which may have skipped revisions. */
+    /**
+     * Records the store's revision after a compaction, so that watches learn of it. A {@code RaiseRevision} command
+     * compacts and also raises the revision without any event.
+     */
     void reach(long revision) {
         reached.put(events.size(), revision);
     }

@@ -122,7 +122,8 @@ public final class LeaseKeeper {
             return;
         }
         for (long expiredId : deadlines.expired(nowMillis(), REVOKES_PER_TICK_MAX)) {
-            // A failure can be ignored: either the lease is reported as expired again, or it no longer exists.
+            // Ignore a failed proposal: either a later tick finds the lease expired and retries, or the lease no longer
+            // exists.
             var unused = proposer.proposeInTerm(new Command.LeaseRevoke(expiredId), leaderTerm)
                     .thenAccept(outcome -> {
                         if (outcome instanceof Outcome.LeaseRevoked) {
@@ -198,7 +199,8 @@ public final class LeaseKeeper {
         }
         if (ttlSeconds == LeaseDeadlines.EXPIRED) {
             return awaitRevocation(leaseId)
-                    .thenApply(ended -> LeaseRequest.notLeader()); // the retry finds no such lease
+                    .thenApply(ended ->
+                            LeaseRequest.notLeader()); // makes the requester retry and find that the lease is gone
         }
         if (ttlSeconds > 0) {
             renewed.increment();
@@ -223,7 +225,7 @@ public final class LeaseKeeper {
     private CompletableFuture<Void> awaitRevocation(long leaseId) {
         CompletableFuture<Void> end = pendingRevocations.computeIfAbsent(leaseId, id -> new CompletableFuture<>());
         if (!table.get().exists(leaseId) || !deadlines.isLeading()) {
-            completeRevocationWait(leaseId); // revoked or demoted before the future was registered
+            completeRevocationWait(leaseId); // revocation or loss of leadership came before the wait was registered
         }
         return end;
     }

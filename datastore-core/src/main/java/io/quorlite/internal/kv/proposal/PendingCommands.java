@@ -26,7 +26,7 @@ final class PendingCommands {
     /** A command whose caller is waiting for the result. */
     static final class Pending {
         final Proposal proposal;
-        final boolean resendable; // whether it may be sent again if no leader accepted its entry
+        final boolean resendable; // whether to resend the command if no leader accepted its entry
         final int bytes;
         final int operations;
         final long deadlineNanos;

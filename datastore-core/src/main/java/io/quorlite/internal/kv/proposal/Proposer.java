@@ -87,14 +87,14 @@ public final class Proposer {
     private final BatchingPolicy batching = new BatchingPolicy();
     private long applyBegunNanos; // used only by the apply thread
     private long lastSequence;
-    private long judgedSequence; // lastSequence when the speed of commits was last queried
+    private long judgedSequence; // value of lastSequence when adaptBatching() last ran
     private long appliedTerm;
     private int inFlight;
-    private boolean leaderless; // no leader took an entry; sending pauses until one is known
+    private boolean leaderless; // no leader accepted an entry; sending pauses until a leader is known
     private boolean sending;
     private final List<Runnable> deferredCompletions = new ArrayList<>(); // completions deferred to the next expire()
     private long failed; // commands that failed
-    // if set, new commands fail with it; set during shutdown, before the field stopped
+    // the error with which new commands are rejected, or null; during shutdown it is set before the field "stopped"
     private @Nullable DatastoreException refused;
     private @Nullable DatastoreException stopped;
 
@@ -212,7 +212,7 @@ public final class Proposer {
                 }
             }
         }
-        send(); // first, so that replication proceeds while callbacks run
+        send(); // send first, so that replication proceeds while callbacks run
         completions.forEach(Runnable::run);
     }
 
@@ -465,8 +465,8 @@ public final class Proposer {
     private final class Entry implements ProposalListener, PendingCommands.InFlightEntry {
         private final List<Pending> commands;
         private int incomplete;
-        private boolean holdsSlot = true; // whether it counts against IN_FLIGHT_MAX
-        private long sentTerm; // 0 until known
+        private boolean holdsSlot = true; // whether this entry counts against IN_FLIGHT_MAX
+        private long sentTerm; // the Raft term in which the entry was sent; 0 until known
 
         Entry(List<Pending> commands) {
             this.commands = commands;

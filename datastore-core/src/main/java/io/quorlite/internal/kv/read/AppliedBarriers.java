@@ -39,9 +39,9 @@ public final class AppliedBarriers {
     }
 
     /**
-     * Returns this member's status if it is the leader and has applied its commit index, and otherwise null. That index
-     * is a read index for the reads that have arrived, provided that a barrier passes afterwards and this member then
-     * {@linkplain #stillLeads still leads}.
+     * Returns this member's status if it is the leader and has applied its commit index, and otherwise null. The commit
+     * index in that status can serve as the Raft read index for reads that arrived before this call. That is safe only
+     * if a read barrier completes afterwards and this member then {@linkplain #stillLeads still leads}.
      */
     public @Nullable ReplicationStatus caughtUpLeader() {
         long appliedTerm =

@@ -107,7 +107,7 @@ public final class LeaderRetries {
             needsRetry = false;
             supplier.get().whenComplete((value, failure) -> {
                 if (failure == null) {
-                    result.complete(value); // before the removal: call() rechecks isDone after it registers the call
+                    result.complete(value); // complete before pending.remove(): call() rechecks isDone after adding
                     pending.remove(number);
                 } else {
                     onFailure(ExceptionMapper.of(failure));

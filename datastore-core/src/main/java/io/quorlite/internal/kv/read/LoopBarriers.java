@@ -52,7 +52,7 @@ final class LoopBarriers {
 
     private void startBarrier(Executor loop, List<WaitingRead> batch) {
         if (open.get() == batch) {
-            open.set(null); // before the barrier starts, because it does not cover reads that arrive later
+            open.set(null); // close the batch first: the barrier does not cover later reads
         }
         CompletableFuture<Void> barrier;
         try {

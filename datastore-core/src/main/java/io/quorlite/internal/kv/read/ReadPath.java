@@ -209,7 +209,7 @@ public final class ReadPath {
             Boolean many = state.tryUse(store -> store.holdsMoreThan(keys, SHORT_KEYS_MAX));
             return many == null || many; // null means that the database is being replaced, so the read will wait long
         } catch (DatastoreException closed) {
-            return false; // the read itself reports the error
+            return false; // the store is unavailable; running the read will report that
         }
     }
 

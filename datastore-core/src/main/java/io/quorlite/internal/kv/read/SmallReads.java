@@ -119,7 +119,7 @@ final class SmallReads {
             batch.forEach(this::tryInMemory);
             batch.removeIf(queued -> queued.result().isDone());
         }
-        batch.forEach(this::read); // an unbatched read, or rows too large for the cache
+        batch.forEach(this::read); // read the rest singly: unbatched reads, or rows too large to cache
     }
 
     private <T> void tryInMemory(Waiting<T> queued) {

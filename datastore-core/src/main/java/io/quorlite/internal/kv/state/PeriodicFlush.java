@@ -22,8 +22,8 @@ public final class PeriodicFlush {
     public static final long TICK_MILLIS = 1_000;
 
     /**
-     * The number of ticks after which any change is flushed. Linux keeps unsynced pages in memory for as long by
-     * default, so the file can lag this much after a power loss anyway.
+     * The number of one-second ticks after which even small changes are flushed. By default Linux also keeps unsynced
+     * pages in memory for 30 seconds, so the file can lag this much after a power loss anyway.
      */
     private static final int UNSAVED_TICKS_MAX = 30;
 
@@ -41,7 +41,10 @@ public final class PeriodicFlush {
         this.fatal = fatal;
     }
 
-    /** Schedules a flush if the unsaved changes are due or old. Does not block. */
+    /**
+     * Schedules a flush to the database file if {@code StoreState.isSaveDue} is true, or if changes have been unsaved
+     * for {@code UNSAVED_TICKS_MAX} ticks. Does not block.
+     */
     public void tick() {
         if (!state.isUnsaved()) {
             unsavedTicks.set(0);

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A snapshot with the bytes that {@link StoreSnapshots#copyTo} would write, without a copy of the key-value database.
- * Thread-safe.
+ * A snapshot that reads the key-value database from its live file, which is pinned (kept unchanged), instead of from a
+ * copy. It has the same bytes that {@link StoreSnapshots#copyTo} would write. Thread-safe.
  *
  * @param keys the snapshot's first part
  * @param rest the file with the SQL databases that follow; missing if there are none

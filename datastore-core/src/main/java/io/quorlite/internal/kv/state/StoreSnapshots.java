@@ -45,7 +45,10 @@ public final class StoreSnapshots {
 
     private static final long PAUSE_MILLIS = 50;
 
-    /** The limit on attempts to pin the key-value database. Each delays writes by up to 50 ms while a long read is open. */
+    /**
+     * The limit on attempts to pin the key-value database's file, which keeps it unchanged while it is sent as a
+     * snapshot. While a long read is open, each attempt delays writes by up to 50 ms.
+     */
     private static final int PIN_ATTEMPTS_MAX = 5;
 
     private static final long PIN_PAUSE_MILLIS = 200;
@@ -54,7 +57,7 @@ public final class StoreSnapshots {
     private enum Purpose {
         BACKUP,
         MEMBER,
-        /** A member that verifies the snapshot itself, so that this member does not. */
+        /** The receiver is a member that verifies the snapshot itself, so the sender skips the verification. */
         VERIFYING_MEMBER
     }
 

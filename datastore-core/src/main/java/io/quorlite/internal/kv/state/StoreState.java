@@ -71,7 +71,7 @@ public final class StoreState implements AutoCloseable {
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantReadWriteLock swapping = new ReentrantReadWriteLock();
     private volatile Opened opened;
-    private volatile boolean closed; // permanent; written under swapping
+    private volatile boolean closed; // never reset; written under the lock "swapping"
     private volatile boolean failed;
     private volatile @Nullable DatastoreException outOfService;
     private volatile boolean corrupt;
@@ -191,14 +191,17 @@ public final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Returns the space of the keys in {@code range}; see {@link Store#space}. Takes no lock, so the result is
-     * incomplete while the database is being replaced.
+     * Returns the storage space that the keys in {@code range} take; see {@link Store#space}. Takes no lock, so the
+     * result is incomplete while the database is being replaced.
      */
     public SpaceUsage space(KeyRange range) {
         return opened.store.space(range);
     }
 
-    /** Returns the space in {@code range} by group, like {@link #space}. May visit every key, which can take seconds. */
+    /**
+     * Returns the storage space of the keys in {@code range} like {@link #space}, broken down by the groups that
+     * {@code grouping} defines. May visit every key, which can take seconds.
+     */
     public <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax) {
         return opened.store.spaceByGroup(range, grouping, groupsMax);
     }
@@ -215,8 +218,8 @@ public final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Returns the space of the keys that start with {@code prefix}, without waiting. While the database is being
-     * replaced, a tracked prefix has its last value in the old database.
+     * Returns the storage space of the keys that start with {@code prefix}, without waiting. While the database is
+     * being replaced, returns the old database's last value for a prefix that was passed to {@code track}.
      */
     public SpaceUsage trackedSpace(Bytes prefix) {
         return opened.store.trackedSpace(prefix);
@@ -412,7 +415,7 @@ public final class StoreState implements AutoCloseable {
     /** Makes the applied changes durable. Returns the durable index, or 0 if the database is corrupt. */
     public long persist() throws IOException {
         if (corrupt) {
-            return 0; // do not wait for the rebuild's locks
+            return 0; // return early: the repair of a corrupt database holds the locks
         }
         save();
         swapping.readLock().lock();
@@ -448,8 +451,9 @@ public final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Pins the key-value database's file, which then includes everything applied before the call. Returns null if a long
-     * read prevents that. A failed write is reported as fatal, as in {@link #save}.
+     * Pins the key-value database's file: keeps it unchanged, so that it can be read as a snapshot of everything
+     * applied before the call. Returns null if a long read prevents that. A failed write is reported as fatal, as in
+     * {@link #save}.
      */
     @Nullable PinnedFile pin() throws IOException {
         requireService();

@@ -27,7 +27,7 @@ final class ChangeCount {
         if (puts + deletions <= Revision.SUB_LIMIT) {
             return puts + deletions; // the usual case; avoids counting all keys, which costs more than most writes
         }
-        // Even if ranges overlap, each deletion needs a key that already existed or that the transaction put.
+        // Even if deleted ranges overlap, the deletions cannot outnumber the live keys plus the transaction's puts.
         return puts + Math.min(deletions, alive.applyAsLong(KeyRange.all()) + puts);
     }
 

@@ -170,7 +170,8 @@ public final class WritePath {
                 caller, new Command.Write(txn), outcome -> toResult.apply(((Outcome.Written) outcome).result()));
         Supplier<CompletableFuture<T>> admitted =
                 () -> mayExceedResultMemory(txn) ? proposeIfResultFits(txn, caller, proposal) : proposal.get();
-        // Prefix quotas come before the storage quota, so that a write that they reject cannot raise the NOSPACE alarm.
+        // Check the prefix quotas before the storage quota, so that a write that a prefix quota rejects cannot raise
+        // the NOSPACE alarm.
         return CompactionClaims.isClaim(txn)
                 ? admitted.get()
                 : health.prefixes().admit(txn, caller, admitted);
@@ -205,7 +206,7 @@ public final class WritePath {
                 .handle((revision, failure) ->
                         failure instanceof DatastoreException e && (e.isResultTooLarge() || e.kind() == Kind.OVERLOADED)
                                 ? CompletableFuture.<T>failedFuture(e)
-                                : proposal.get()) // applying the write reports any other error, in etcd's order
+                                : proposal.get()) // other errors are reported at apply time, in etcd's order
                 .thenCompose(result -> result));
     }
 

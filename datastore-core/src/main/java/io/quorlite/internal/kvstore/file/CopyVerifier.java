@@ -70,7 +70,8 @@ public final class CopyVerifier {
         try {
             verifyRows(copy, throttle, rows);
         } finally {
-            var unused = trees.handle((done, failure) -> true).join(); // the caller may change the file afterwards
+            var unused = trees.handle((done, failure) -> true)
+                    .join(); // wait even on failure: the caller may then change the file
         }
         try {
             trees.join();

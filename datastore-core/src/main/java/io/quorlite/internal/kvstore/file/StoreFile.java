@@ -84,7 +84,7 @@ public final class StoreFile {
             Path copy, Path backup, Map<String, String> metadata, SortedMap<Long, Long> groupCounts, Throttle throttle)
             throws IOException {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
-            connection.setAutoCommit(false); // one transaction, because a partial change could not be repeated
+            connection.setAutoCommit(false); // atomic, so that an interrupted call can be repeated
             dropStaged(connection);
             List<SystemRecord> records = removeRecords(connection);
             addRecords(connection, AuthBackup.of(records));
@@ -193,7 +193,7 @@ public final class StoreFile {
             initializeRestored(
                     connection,
                     0,
-                    Math.max(1, meta.appliedIndex()), // at least 1, so that other members are sent a snapshot
+                    Math.max(1, meta.appliedIndex()), // at least 1, so that joining members need a snapshot
                     Math.max(1, meta.appliedTerm()),
                     meta.stateHash(),
                     revision);

@@ -3,7 +3,7 @@ package io.quorlite.internal.kvstore.index;
 import java.util.Map;
 
 /**
- * The space of the largest groups of keys.
+ * The storage usage (keys, versions and bytes) of each of the largest groups of keys.
  *
  * @param groups ordered by bytes, largest first
  * @param rest the sum of all other groups

@@ -25,7 +25,10 @@ public final class IndexBuilder {
     private static final VarHandle WORD = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long MULTIPLIER = 0x9e37_79b9_7f4a_7c15L;
 
-    /** Random, so that clients cannot choose keys that collide. The finished index does not depend on it. */
+    /**
+     * The seed of the key hash. It is random, so that clients cannot choose keys whose hashes collide. The finished
+     * index does not depend on the seed.
+     */
     private final long seed = ThreadLocalRandom.current().nextLong();
 
     // A key's number is its position in these arrays.
@@ -33,7 +36,10 @@ public final class IndexBuilder {
     private KeyHistory[] histories = new KeyHistory[64];
     private int count;
 
-    /** A table with linear probing. A slot is 0, or holds a key's hash in its upper half and the key's number plus 1. */
+    /**
+     * A hash table of the keys, with linear probing. An empty slot is 0. Any other slot holds a key's hash in its upper
+     * 32 bits, and the key's position in {@code keys} plus 1 in its lower 32 bits.
+     */
     private long[] slots = new long[128];
 
     /** Adds a version and returns the metadata of the key's previous version, or null if the key did not exist. */
@@ -97,7 +103,7 @@ public final class IndexBuilder {
 
     /** Returns the finished index. Nothing may be added afterwards. */
     public KeyIndex build() {
-        slots = new long[0]; // the sort needs the memory
+        slots = new long[0]; // frees the hash table's memory for the sort
         int[] order = KeySort.order(keys, count);
         List<KeyChunk> chunks = new ArrayList<>();
         for (int from = 0; from < count; from += CHUNK_KEYS) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * at which a key in this chunk was last created or deleted. At that revision or any later one exactly {@code alive}
  * keys exist, so a count need not check each key.
  *
- * <p>{@code space} is the sum over the chunk's keys. {@link KeyIndex} updates it for each version that it adds or drops,
- * and a changed copy of a chunk takes it over.
+ * <p>{@code space} is the total storage usage (keys, versions and bytes) of the chunk's keys. {@link KeyIndex} updates
+ * that counter for each version that it adds or drops, and a changed copy of a chunk inherits the counter.
  */
 record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince, SpaceCounter space) {
     static final int KEYS_MAX = 128;
@@ -142,7 +142,7 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         return count;
     }
 
-    /** Returns the space of the keys in positions {@code from} (inclusive) to {@code to} (exclusive). */
+    /** Returns the storage usage of the keys in positions {@code from} (inclusive) to {@code to} (exclusive). */
     SpaceUsage spaceOf(int from, int to) {
         return from == 0 && to == keys.length ? space.get() : sum(histories, from, to);
     }

@@ -81,7 +81,7 @@ public final class KeyHistory {
         ELEMENT.setRelease(array, 0, n + 1L);
     }
 
-    /** Returns the bytes of the version at the array index {@code at}. */
+    /** Returns the size in bytes of the version at the array index {@code at}. */
     private static int bytesAt(long[] array, int at) {
         return array.length == 2
                 ? (int) (array[0] >>> Integer.SIZE)
@@ -92,7 +92,7 @@ public final class KeyHistory {
     private static long[] copy(long[] array, int from, int capacity) {
         long[] copy = new long[capacity == 1 ? 2 : 2 + (capacity + 1) / 2 * 3];
         int n = (int) array[0];
-        if (from == 1 && array.length > 2) { // a key that is rewritten often has a long array, so move it in bulk
+        if (from == 1 && array.length > 2) { // copy in bulk: a frequently updated key has a long array
             System.arraycopy(array, 0, copy, 0, n + 1);
             System.arraycopy(array, capacity(array) + 1, copy, capacity(copy) + 1, (n + 1) / 2);
             copy[copy.length - 1] = array[array.length - 1];
@@ -104,7 +104,10 @@ public final class KeyHistory {
         return copy;
     }
 
-    /** Returns the space of the key with all its versions. Any thread may call it. */
+    /**
+     * Returns the key's storage usage: whether it is live, the number of its stored versions, and their total size in
+     * bytes. Any thread may call it.
+     */
     SpaceUsage space() {
         long[] array = versions;
         long first = (long) ELEMENT.getAcquire(array, 0);

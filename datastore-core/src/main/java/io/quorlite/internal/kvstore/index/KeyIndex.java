@@ -37,7 +37,7 @@ public final class KeyIndex {
     private @Nullable KeyHistory foundHistory;
     private @Nullable SpaceCounter foundSpace; // the space counter of the chunk that contains foundKey
 
-    /** The prefixes whose space is kept up to date with each change; see {@link #track}. */
+    /** The key prefixes whose storage usage counters are updated with each change; see {@link #track}. */
     private volatile PrefixTable<SpaceCounter> tracked =
             new PrefixTable<>(List.of(), prefix -> new SpaceCounter(SpaceUsage.NONE));
 
@@ -121,7 +121,10 @@ public final class KeyIndex {
         return history;
     }
 
-    /** Adds a change of {@code key} to the heap estimate, to the space of its chunk and to its tracked prefixes. */
+    /**
+     * Updates the heap estimate after a change of {@code key}, and the storage usage counters of the key's chunk and of
+     * each tracked prefix of the key.
+     */
     private void account(SpaceCounter chunk, Bytes key, int keys, int versions, int bytes) {
         grow(IndexSize.of(0, 0, versions));
         chunk.add(keys, versions, bytes);
@@ -130,7 +133,10 @@ public final class KeyIndex {
         }
     }
 
-    /** Inserts a new key, and returns the chunk that has the key. That chunk's space does not include the key yet. */
+    /**
+     * Inserts a new key, and returns the chunk that now contains it. The key is not yet added to that chunk's storage
+     * usage counter.
+     */
     private KeyChunk insert(
             ChunkDirectory chunks, int number, int at, Bytes key, KeyHistory history, boolean exists, long packed) {
         KeyChunk chunk = chunks.get(number);
@@ -242,8 +248,8 @@ public final class KeyIndex {
     }
 
     /**
-     * Returns the space of the keys in {@code range}, including versions that are not visible yet. Visits single keys
-     * only in the first and the last chunk.
+     * Returns the storage usage of the keys in {@code range}, including versions that readers cannot see yet. Uses the
+     * totals of each chunk (group of adjacent keys), and visits individual keys only in the first and the last chunk.
      */
     public SpaceUsage space(KeyRange range) {
         SpaceCounter sum = new SpaceCounter(SpaceUsage.NONE);
@@ -255,9 +261,9 @@ public final class KeyIndex {
     }
 
     /**
-     * Returns the space of the {@code groupsMax} largest groups of the keys in {@code range}. The result is exact if
-     * each group consists of adjacent keys, or if there are at most twice as many groups. Otherwise a part of a group
-     * may be counted in the rest.
+     * Groups the keys in {@code range}, and returns the storage usage of the {@code groupsMax} largest groups. The
+     * result is exact if each group consists of adjacent keys, or if there are at most {@code 2 * groupsMax} groups.
+     * Otherwise part of a group's usage may be counted in the total of all other groups.
      */
     public <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax) {
         LargestGroups<G> groups = new LargestGroups<>(groupsMax);
@@ -303,7 +309,9 @@ public final class KeyIndex {
         });
     }
 
-    /** Returns the space of the keys that start with {@code prefix}; in constant time if the prefix is tracked. */
+    /**
+     * Returns the storage usage of the keys that start with {@code prefix}; in constant time if the prefix is tracked.
+     */
     public SpaceUsage trackedSpace(Bytes prefix) {
         SpaceCounter counter = tracked.get(prefix);
         return counter != null ? counter.get() : space(KeyRange.prefix(prefix));
@@ -345,7 +353,7 @@ public final class KeyIndex {
      * @return the key at which this call stopped, or null if it reached the end
      */
     public @Nullable Bytes compact(@Nullable Bytes after, int keysMax, long compacted, LongConsumer dropped) {
-        foundKey = null; // the cached key may be removed
+        foundKey = null; // reset the lookup cache: compaction may remove its key
         foundHistory = null;
         ChunkDirectory chunks = directory;
         int number = after == null ? 0 : chunkAfter(chunks, after);

@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.Deque;
 
 /**
- * Sorts distinct keys, four bytes at a time. Each round packs those bytes and the key's number into a {@code long} and
- * sorts these, so comparisons never follow a pointer to a key. Keys that tie go into another round. Stateless.
+ * Sorts distinct keys, four bytes at a time. Each round packs the next four bytes of each key and the key's position in
+ * the input into a {@code long}, and sorts those numbers, so comparisons never follow a pointer to a key. Keys that tie
+ * go into another round. Stateless.
  */
 final class KeySort {
     private static final int DIGIT_BYTES = 4;
@@ -38,7 +39,7 @@ final class KeySort {
         }
         long[] entries = new long[count];
         Arrays.setAll(entries, number -> number);
-        Deque<Tie> ties = new ArrayDeque<>(); // not recursion, whose depth would grow with the keys' length
+        Deque<Tie> ties = new ArrayDeque<>(); // avoids recursion, whose depth would grow with key length
         if (count > 1) {
             ties.push(new Tie(0, count, 0));
         }

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Adds up space by group in bounded memory. It holds at most twice the requested number of groups, and then moves the
- * smaller half to the rest. A group that was moved and appears again starts from zero. Not thread-safe.
+ * Sums the storage usage of each group of keys in bounded memory. After it has collected twice the requested number of
+ * groups, it merges the smaller half of the groups into one total, {@code rest}. A merged group that appears again
+ * starts from zero. Not thread-safe.
  */
 final class LargestGroups<G> {
     private final int groupsMax;

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * search, and allocates nothing for that.
  */
 public final class PrefixTable<T> {
-    /** A prefix with its value. {@code outer} is the match of the next shorter prefix, or null if there is none. */
+    /**
+     * A prefix with its value. {@code outer} is the table's entry for the longest shorter prefix of {@code prefix}, or
+     * null if there is none.
+     */
     public record Match<T>(Bytes prefix, T value, @Nullable Match<T> outer) {}
 
     private final Bytes[] sorted;

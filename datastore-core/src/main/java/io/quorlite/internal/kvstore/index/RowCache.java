@@ -58,7 +58,7 @@ public final class RowCache implements ProcessCaches.Cache {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-    private final byte[] @Nullable [] slabs; // the slabs in use are consecutive
+    private final byte[] @Nullable [] slabs; // the ring buffer's 1 MiB arrays; those in use are consecutive
     private int used; // number of slabs in use; guarded by this
     private long fetchedBytes; // bytes added to the newest slab after cache misses; guarded by this
     private long end = SLAB_BYTES; // guarded by this; position 0 means "not cached"
@@ -74,12 +74,12 @@ public final class RowCache implements ProcessCaches.Cache {
         ProcessCaches.register(this);
     }
 
-    /** Evicts all rows and frees the slabs. The ring grows again as it did at first. */
+    /** Evicts all rows and frees the cache's memory. The cache then grows again like a new one. */
     @Override
     public synchronized void dropContent() {
         end = (end + SLAB_BYTES - 1) / SLAB_BYTES * SLAB_BYTES;
         validFrom = end;
-        VarHandle.fullFence(); // a reader that sees a later slab also sees the eviction
+        VarHandle.fullFence(); // publishes the eviction before readers can see any new array
         Arrays.fill(slabs, null);
         used = 0;
     }
@@ -139,7 +139,7 @@ public final class RowCache implements ProcessCaches.Cache {
         } else {
             long oldest = position - (long) used * SLAB_BYTES;
             validFrom = oldest + SLAB_BYTES;
-            VarHandle.fullFence(); // a reader that sees any later write also sees the eviction
+            VarHandle.fullFence(); // publishes the eviction before the array is overwritten
             byte[] reused = slabs[number(oldest)];
             slabs[number(oldest)] = null;
             slabs[number(position)] = reused;

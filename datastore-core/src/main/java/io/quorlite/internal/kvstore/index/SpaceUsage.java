@@ -10,10 +10,16 @@ package io.quorlite.internal.kvstore.index;
 public record SpaceUsage(long keys, long versions, long bytes) {
     public static final SpaceUsage NONE = new SpaceUsage(0, 0, 0);
 
-    /** The bytes that a version counts in addition to its key and value, for the other columns and the page structure. */
+    /**
+     * The bytes charged for each version of a key in addition to its key and value, for the row's other columns and
+     * SQLite's page structure.
+     */
     public static final int VERSION_OVERHEAD_BYTES = 64;
 
-    /** Returns the bytes that one version counts. A tombstone has an empty value. */
+    /**
+     * Returns the bytes charged for one version of a key: its key, its value and a fixed overhead. A tombstone has an
+     * empty value.
+     */
     public static int bytesOf(int keyLength, int valueLength) {
         return (int) Math.min(Integer.MAX_VALUE, (long) VERSION_OVERHEAD_BYTES + keyLength + valueLength);
     }

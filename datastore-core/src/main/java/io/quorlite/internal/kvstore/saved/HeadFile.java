@@ -15,22 +15,24 @@ import java.util.Arrays;
  *
  * <p>A block begins with the packed revision of its last head. A head consists of its revision, the length of the
  * prefix that its key shares with the previous key, the rest of the key, the version, the distance to the create
- * revision, the lease, the value's length, and the value's half of the row's checksum. The other half is computed from
- * the decoded head, so the sum of the checksums verifies every field but the length. That sum ties the head to the
- * value, and the block's checksum protects the length.
+ * revision, the lease, the value's length, and the value's half of the row's checksum. The other half of the row's
+ * checksum is recomputed from the decoded head. Comparing the sum of all row checksums with the database's total
+ * therefore verifies every field except the value's length, and ties each head to its value. The block's checksum
+ * protects the value's length.
  */
 final class HeadFile implements Closeable {
     /** "QLH2" in ASCII. */
     private static final int FORMAT = 0x514c4832;
 
     /**
-     * The number of heads that are buffered before they are written. After a crash, startup reads the rows of the lost
-     * heads from the database instead.
+     * The number of heads (history rows without their values) that are buffered before they are written. After a crash,
+     * startup reads the rows of the lost heads from the database instead.
      */
     static final int BLOCK_HEADS_MAX = 256;
 
     private static final int BLOCK_BYTES = 16 << 10;
-    private static final int HEAD_BYTES_MAX = 8 * Varints.BYTES_MAX + Integer.BYTES; // without the key
+    private static final int HEAD_BYTES_MAX =
+            8 * Varints.BYTES_MAX + Integer.BYTES; // maximum size of one encoded row, excluding its key
 
     private final BlockFile file;
     private final Checksum checksums = new Checksum();
@@ -43,7 +45,9 @@ final class HeadFile implements Closeable {
         file = new BlockFile(path, FORMAT);
     }
 
-    /** Appends a head, whose packed revision must be above that of all earlier heads. */
+    /**
+     * Appends a head (a history row without its value). Its packed revision must be above that of all earlier heads.
+     */
     void append(long packed, Bytes key, long createRevision, long version, long lease, int valueLength, long checksum)
             throws IOException {
         byte[] array = key.unsafeArray();
@@ -72,7 +76,7 @@ final class HeadFile implements Closeable {
         }
     }
 
-    /** Writes the buffered heads as a block. */
+    /** Writes the buffered heads (history rows without their values) to the file as one block. */
     void flush() throws IOException {
         if (buffered == 0) {
             return;
@@ -85,7 +89,7 @@ final class HeadFile implements Closeable {
     }
 
     /**
-     * Visits the heads of the block at the byte {@code offset}.
+     * Visits the heads (history rows without their values) in the block that starts at the byte {@code offset}.
      *
      * @param limit the highest packed revision that the block may contain
      * @return the offset of the next block; {@code offset} if the block is missing, corrupt or above the limit
@@ -119,12 +123,12 @@ final class HeadFile implements Closeable {
         file.truncate(offset);
     }
 
-    /** Returns the length in bytes, without the buffered heads. */
+    /** Returns the file's length in bytes, excluding rows that are still buffered. */
     long length() {
         return file.length();
     }
 
-    /** Closes the file and drops the buffered heads. */
+    /** Closes the file and discards the rows that are still buffered. */
     @Override
     public void close() throws IOException {
         file.close();

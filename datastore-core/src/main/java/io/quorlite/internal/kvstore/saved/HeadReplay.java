@@ -39,12 +39,17 @@ final class HeadReplay implements HeadScan.Visitor {
         }
     }
 
-    /** Returns the number of saved heads so far, including those of deleted rows. */
+    /**
+     * Returns the number of rows read from the saved index so far, including rows that were deleted from the database.
+     */
     long heads() {
         return heads;
     }
 
-    /** Returns the lowest packed revision that is not covered by the heads so far. */
+    /**
+     * Returns the packed revision just after the last row read from the saved index, or {@code Long.MIN_VALUE} if no
+     * row was read.
+     */
     long next() {
         return heads == 0 ? Long.MIN_VALUE : last + 1;
     }

@@ -26,7 +26,10 @@ import org.sqlite.SQLiteConnection;
  * database's totals. Not thread-safe; only the store's writer uses it.
  */
 public final class SavedIndex {
-    /** The bytes in use from which a database has a saved index. Scanning a smaller one takes no noticeable time. */
+    /**
+     * The database size (bytes in use) at or above which the key index is saved to disk. Scanning a smaller database
+     * takes no noticeable time.
+     */
     public static final long DATABASE_BYTES_MIN = 8L << 20;
 
     /**
@@ -49,13 +52,13 @@ public final class SavedIndex {
 
     private final Path database;
     private final long databaseBytesMin;
-    private @Nullable HeadFile heads; // null together with deletions, if there is no saved index
+    private @Nullable HeadFile heads; // null if there is no saved index; deletions is then null too
     private @Nullable DeletionFile deletions;
     private long headCount;
     private boolean failed;
 
     private @Nullable HeadFile rewritten;
-    private long rewrittenOffset; // the offset in heads up to which the rewrite has read
+    private long rewrittenOffset; // bytes of the old index file that the rewrite has read
     private long rewrittenCount;
 
     public SavedIndex(Path database) {
@@ -74,8 +77,8 @@ public final class SavedIndex {
     }
 
     /**
-     * Visits the heads of the database's rows in revision order. Scans the database for the rows that the saved index
-     * lacks, and saves their heads. Call it first, or after {@link #discard}.
+     * Visits the heads of the database's rows (all columns except the value) in revision order. Scans the database for
+     * the rows that the saved index lacks, and saves their heads. Call it first, or after {@link #discard}.
      *
      * @param revision the database's main revision
      * @param databaseBytes the database's bytes in use
@@ -121,8 +124,8 @@ public final class SavedIndex {
     }
 
     /**
-     * Saves the head of a row like {@link #written}, for a scan of the database. A scan writes heads quickly, so the
-     * saved index is given up before it fills the disk.
+     * Adds a row that a database scan has read to the saved index, like {@link #written}. A scan adds rows quickly, so
+     * this method also checks the free disk space, and deletes the saved index if space is low.
      */
     public void scanned(
             long databaseBytes,
@@ -145,7 +148,7 @@ public final class SavedIndex {
     }
 
     /**
-     * Saves the head of the newest row, which need not be committed yet.
+     * Adds the newest history row, without its value, to the saved index. The row need not be committed yet.
      *
      * @param databaseBytes the database's bytes in use
      */
@@ -189,15 +192,15 @@ public final class SavedIndex {
         }
     }
 
-    /** Returns whether so many saved heads belong to deleted rows that {@link #rewriteStep} should run. */
+    /** Returns whether the saved index lists so many deleted rows that {@link #rewriteStep} should run. */
     public boolean isRewriteDue() {
         return rewritten != null || (deletions != null && deletions.count() * REWRITE_DIVISOR > headCount);
     }
 
     /**
-     * Copies one block of heads to a new file, without the heads of deleted rows. The last step replaces the old file.
-     * No compaction may be in progress from the first step to the last, so that {@code index} has exactly the
-     * database's rows.
+     * Copies one block of the saved index to a new file, omitting deleted rows. The last step replaces the old file. No
+     * compaction may be in progress from the first step to the last, so that {@code index} has exactly the database's
+     * rows.
      *
      * @param databaseBytes the database's bytes in use
      */
@@ -219,7 +222,8 @@ public final class SavedIndex {
                 copyBlock(heads, rewritten, index);
                 rewritten.flush();
                 heads.close();
-                // A crash between these two steps is harmless: the new file has no head that the deletions name.
+                // A crash between the move and clearing the deletion file is harmless: the new file contains none of
+                // the rows that the deletion file lists.
                 Files.move(path(REWRITTEN), path(HEADS), StandardCopyOption.ATOMIC_MOVE);
                 deletions.clear();
                 heads = rewritten;
@@ -293,7 +297,7 @@ public final class SavedIndex {
         }
     }
 
-    /** Writes the buffered heads and closes the files. */
+    /** Writes the buffered rows to the saved index and closes its files. */
     public void close() {
         try {
             if (heads != null) {

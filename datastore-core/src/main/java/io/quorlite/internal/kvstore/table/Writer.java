@@ -31,8 +31,8 @@ public final class Writer implements ProcessCaches.Cache {
     private static final long TRANSACTION_BYTES = 256 << 10;
 
     /**
-     * The estimated size, in bytes, from which a transaction is worth a periodic commit. Any commit also rewrites three
-     * to five pages, so a smaller one would consist mostly of that overhead.
+     * The estimated transaction size, in bytes, at or above which the periodic commit runs. Every commit also rewrites
+     * three to five pages, so committing a smaller transaction would write mostly that overhead.
      */
     private static final long SAVE_DUE_BYTES = 32 << 10;
 
@@ -75,7 +75,8 @@ public final class Writer implements ProcessCaches.Cache {
 
     public Writer(SQLiteConnection connection, PositionRow meta) throws SQLException {
         this.connection = connection;
-        // In auto-commit mode the driver tries a BEGIN for each statement, which fails and costs up to 5% of a put.
+        // In auto-commit mode the JDBC driver tries a BEGIN for each statement. That BEGIN fails inside our own
+        // transaction, and costs up to 5% of a put's time.
         connection.getConnectionConfig().setAutoCommit(false);
         begin = connection.prepareStatement("BEGIN IMMEDIATE");
         commit = connection.prepareStatement("COMMIT");

@@ -24,8 +24,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Stores the cluster's leader preference in the system records, and derives this member's {@link Candidacy} from it. The Raft layer makes the
- * transfers. Thread-safe; no method blocks.
+ * Stores the cluster's leader preference (which members should lead) in the system records, and derives from it this
+ * member's suitability as the leader, its {@link Candidacy}. The Raft layer performs the leadership transfers.
+ * Thread-safe; no method blocks.
  */
 public final class LeaderPreference {
     public static final long TICK_MILLIS = 200;
@@ -50,7 +51,7 @@ public final class LeaderPreference {
     }
 
     /**
-     * Updates this member's candidacy. Call it every {@link #TICK_MILLIS}.
+     * Recomputes how suitable this member is as the leader. Call it every {@link #TICK_MILLIS}.
      *
      * @param canLead whether the member's replicas and disk are fit for a leader; called only if the cluster has a leader preference
      */

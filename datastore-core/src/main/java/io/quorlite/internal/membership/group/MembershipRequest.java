@@ -27,14 +27,17 @@ public record MembershipRequest(Verb verb, long number, long memberId, String ar
     /** The argument that skips the quorum check of {@code REMOVE} and {@code DEMOTE}. Release 0.3 ignores it. */
     public static final String FORCE = "force";
 
-    /** The kinds of request. Release 0.3 knows the first three. */
+    /** The kinds of membership request. Release 0.3 supports only {@code REMOVE}, {@code PROMOTE} and {@code MOVE}. */
     public enum Verb {
         REMOVE,
         PROMOTE,
-        /** The argument is the new peer address. */
+        /** Changes a member's peer address. The request's argument is the new address. */
         MOVE,
         DEMOTE,
-        /** Transfers leadership to the member, or to any voter for the id 0. The argument is the former leader's id. */
+        /**
+         * Transfers leadership to the request's member, or to any voter if the member id is 0. The request's argument
+         * is the id of the leader that is to step down.
+         */
         TRANSFER,
         /**
          * Changes nothing. The argument names a {@code QuorumGuard.Action}, and the response contains the reason why

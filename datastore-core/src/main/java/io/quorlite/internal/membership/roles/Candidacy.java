@@ -3,9 +3,9 @@ package io.quorlite.internal.membership.roles;
 /**
  * A member's own view of how suitable it is as the leader.
  *
- * @param willing false while the member should not receive leadership by preference: for example, it is stopping, draining, being upgraded
- *     or being repaired, or its disk is full
- * @param ranked whether the cluster has an arbiter or a leader domain
+ * @param willing false while leadership should not be transferred to the member, even if it is the preferred leader:
+ *     for example, it is stopping, draining, being upgraded or being repaired, or its disk is full
+ * @param ranked whether the cluster has an arbiter or a leader domain (a failure domain in which the leader should be)
  * @param outranked whether another voter has a higher rank
  * @param domainVersion a number that changes whenever an operator sets the leader domain
  */
@@ -13,14 +13,20 @@ public record Candidacy(Rank rank, boolean willing, boolean ranked, boolean outr
     /** The candidacy of a member that has just started, or of a cluster without a leader preference. */
     public static final Candidacy NONE = new Candidacy(Rank.ORDINARY, false, false, false, 0);
 
-    /** A member's place in the leader preference, lowest first. The ordinals are sent to other members. */
+    /**
+     * How strongly a member is preferred as the leader, from least to most preferred. The ordinals are sent to other
+     * members.
+     */
     public enum Rank {
         ARBITER,
         ORDINARY,
-        /** The member is in the leader domain. */
+        /** The member is in the failure domain that an operator has chosen for the leader. */
         PREFERRED;
 
-        /** Returns the rank of a member. {@code leaderDomain} is empty if the cluster has none. */
+        /**
+         * Returns how strongly a member is preferred as the leader. {@code leaderDomain} is the failure domain in which
+         * the leader should be, or empty if none is set.
+         */
         public static Rank of(MemberAttributes member, String leaderDomain) {
             if (member.arbiter()) {
                 return ARBITER;

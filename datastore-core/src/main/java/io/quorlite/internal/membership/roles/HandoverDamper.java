@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Keeps the leader preference from flapping. A voter must be fit without interruption for a while before it receives leadership, and that
- * time doubles with each recent transfer to the voter. The history of transfers outlasts this member's terms, because a flapping voter
- * loses leadership again. Time is passed in. Not thread-safe.
+ * Keeps automatic leadership transfers to preferred voters from flapping. A voter must be continuously fit to lead for
+ * a waiting time before it receives leadership, and that time doubles with each recent transfer to the voter. Past
+ * transfers are remembered across Raft terms, because a flapping voter loses leadership again. The caller supplies the
+ * current time. Not thread-safe.
  */
 public final class HandoverDamper {
     /**
@@ -21,14 +22,17 @@ public final class HandoverDamper {
 
     static final long SETTLE_MILLIS_MAX = 600_000;
 
-    /** The wait before an arbiter's second transfer to the same voter. */
+    /**
+     * How long a voter must be continuously fit to lead before an arbiter transfers leadership to it for the second
+     * time.
+     */
     static final long ARBITER_SETTLE_MILLIS = 1_000;
 
     static final long ARBITER_SETTLE_MILLIS_MAX = 30_000;
 
     /**
-     * Past leadership transfers to a voter stop lengthening its backoff after this multiple of the maximum backoff has
-     * passed since the last one.
+     * Determines when past leadership transfers to a voter are forgotten, which resets its backoff: after this factor
+     * times the maximum backoff has passed without another transfer to that voter.
      */
     private static final int MEMORY_FACTOR = 3;
 
@@ -40,11 +44,13 @@ public final class HandoverDamper {
     private final TreeMap<Long, Transfers> transfers = new TreeMap<>();
     private long domainVersion;
     private long term;
-    private long overriddenTerm = -1; // the term in which an operator last set the leader domain
+    private long overriddenTerm = -1; // the last term in which the leader's failure domain was set
 
     /**
-     * Notes the leader's term and the version of the leader domain. Call it periodically, also on a follower. After setting the leader
-     * domain, an operator expects a transfer, so a new version cancels the backoff and an earlier manual transfer.
+     * Records the current Raft term and the version of the leader domain setting (the failure domain in which the
+     * leader should be). Call it periodically, also on a follower. After setting the leader domain, an operator expects
+     * a transfer, so a new version resets the backoff, and an earlier manual leadership transfer no longer blocks
+     * automatic transfers in this term.
      */
     public void observe(long currentTerm, long currentDomainVersion) {
         if (currentTerm != term) {
@@ -91,7 +97,7 @@ public final class HandoverDamper {
         return count == 0 ? 0 : ARBITER_SETTLE_MILLIS << (count - 1);
     }
 
-    /** Records the start of a transfer, whether or not it succeeds. */
+    /** Records the start of a leadership transfer to {@code memberId}, whether or not the transfer succeeds. */
     public void transferring(long memberId, long nowMillis) {
         Transfers earlier = transfers.get(memberId);
         transfers.put(memberId, new Transfers(earlier == null ? 1 : earlier.count() + 1, nowMillis));

@@ -27,7 +27,7 @@ public final class HandoverPlanner {
         STALLED,
         /** The leader was asked to transfer leadership to any other voter. */
         LEAVING,
-        /** The leader works, but another voter has a higher rank. */
+        /** The leader is healthy, but another voter is preferred as the leader. */
         OUTRANKED
     }
 

@@ -269,7 +269,7 @@ public final class RolePlanner {
     }
 
     private int votersWanted() {
-        // An offline voter still counts until it is replaced.
+        // An offline voter counts as a possible voter until it is replaced.
         int possible = candidates.size()
                 + (int) voters.stream().filter(RolePlanner::mayVote).count();
         int wanted = oddIfChosen(Math.min(targets.voters(), possible));

@@ -17,7 +17,7 @@ final class AppendPipelines {
         private final AtomicLong requests = new AtomicLong();
         private final AtomicLong firstFailed = new AtomicLong(Long.MAX_VALUE);
 
-        /** Returns the position of a new request, from 1. */
+        /** Registers a new request, and returns its position in this pipeline, starting at 1. */
         long add() {
             return requests.incrementAndGet();
         }
@@ -27,8 +27,9 @@ final class AppendPipelines {
         }
 
         /**
-         * Returns whether a request follows a failed one. Earlier requests must still be sent: a backlog of large entries overflows
-         * the outbound queue in every pipeline, so the follower would otherwise never receive an entry.
+         * Returns whether the request at {@code position} comes after a failed request, so that the follower would
+         * reject it. Requests before the failed one must still be sent: a backlog of large entries overflows the
+         * outbound queue on every attempt, so the follower would otherwise never receive an entry.
          */
         boolean followsFailure(long position) {
             return position > firstFailed.get();

@@ -61,7 +61,7 @@ final class BackoffTimer implements Timer {
             this.task = task;
             this.delay = delay;
             this.unit = unit;
-            synchronized (this) { // the timeout may expire on the timer's thread before the field is set
+            synchronized (this) { // the timer's thread could otherwise run before current is set
                 this.current = timer.newTimeout(this, delay, unit);
             }
         }

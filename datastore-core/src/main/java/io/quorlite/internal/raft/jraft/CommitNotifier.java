@@ -102,8 +102,9 @@ public final class CommitNotifier implements ReplicationListener {
         }
 
         /**
-         * Returns whether a heartbeat can now carry the unsent commit index. The member's next index is read under the
-         * lock, so that a response that is handled later still finds the unsent index.
+         * Returns whether a heartbeat can now carry the unsent commit index. This method reads the follower's next
+         * index under the lock, so that an AppendEntries response that is handled later still sees {@code unsentIndex}
+         * and triggers the heartbeat.
          */
         private synchronized boolean takeUnsentIndex() {
             ThreadId replicator = unsentIndex == 0 ? null : group.getReplicator(id);

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectAppends {
     /**
-     * The free slots that the disk queue must have. SOFAJRaft waits if that queue is full, and other threads add a few
-     * tasks to it without the node's lock.
+     * The number of free slots that SOFAJRaft's queue of log writes must have for an append on the calling thread.
+     * SOFAJRaft blocks if that queue is full, and other threads add a few tasks to the queue without the node's lock.
      */
     private static final int DISK_QUEUE_SLOTS_MIN = 64;
 

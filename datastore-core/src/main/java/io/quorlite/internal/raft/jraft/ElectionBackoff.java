@@ -28,7 +28,7 @@ public final class ElectionBackoff {
 
     private final BooleanSupplier hasConnectedQuorum;
     private final BooleanSupplier mayStand;
-    private volatile boolean leaderKnown; // written under this lock, which also guards factor
+    private volatile boolean leaderKnown; // written under this object's lock, which also guards factor
     private int factor = 1;
     private volatile boolean leaderGone;
     private volatile boolean started;

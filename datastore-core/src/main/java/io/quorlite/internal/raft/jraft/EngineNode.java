@@ -74,7 +74,7 @@ public final class EngineNode {
 
     /** Stops the node and waits uninterruptibly, because SOFAJRaft writes to the log until it has stopped. */
     public void stop() {
-        if (started) { // a node that did not start would wait for components that it never created
+        if (started) { // shutdown would wait for components that were never created
             node.shutdown();
             awaitEnd();
         }

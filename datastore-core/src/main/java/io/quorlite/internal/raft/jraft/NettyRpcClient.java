@@ -178,8 +178,9 @@ final class NettyRpcClient implements RpcClient {
         }
         long term = message instanceof AppendEntriesRequest append ? append.getTerm() : Long.MAX_VALUE;
         if (isTermOver(term)) {
-            // A deposed leader's replicator may still finish its current request. It may have read entries that the new
-            // leader wrote over this log, or applied the new leader's commit index to its own entries.
+            // A deposed leader's replicator may still finish its current request. That request may contain entries with
+            // which the new leader overwrote this log, or combine the new leader's commit index with the deposed
+            // leader's entries.
             failed.take(new RemotingException(
                     "AppendEntries was not sent: this member is no longer the leader of term " + term));
             return;
@@ -224,7 +225,10 @@ final class NettyRpcClient implements RpcClient {
                 failed.take(translated(failure));
             }
 
-            /** Lets log entries wait for a slow link without a time limit, as long as the follower can accept them. */
+            /**
+             * Returns whether this queued request should fail instead of being sent. A request with log entries waits
+             * for a slow link without a time limit, as long as the follower can still accept the request.
+             */
             @Override
             public boolean isObsolete(boolean overdue) {
                 return pipeline == null ? overdue : pipeline.followsFailure(position) || isTermOver(term);

@@ -267,7 +267,9 @@ public final class NettyRpcServer implements RpcServer {
      */
     private static boolean hasLaterEntries(AppendEntriesRequest append) {
         int count = append.getEntriesCount();
-        return count > 0 && append.getEntries(count - 1).getTerm() > append.getTerm(); // terms only grow
+        return count > 0
+                && append.getEntries(count - 1).getTerm()
+                        > append.getTerm(); // terms never decrease, so checking the last entry is enough
     }
 
     /**

@@ -53,9 +53,9 @@ public final class PairQuorums {
     }
 
     /**
-     * Returns the member IDs of the partners: the voters that each form a quorum together with this leader. The list is
-     * empty unless this member is the leader of {@code term}, has committed an entry of that term, and its newest
-     * configuration is committed, not joint, and has two or three voters.
+     * Returns the member IDs of the voters that each form a quorum together with this leader. The list is empty unless
+     * this member is the leader of {@code term}, has committed an entry of that term, and its newest configuration is
+     * committed, not joint, and has two or three voters.
      */
     public List<Long> partners(long term) {
         lock.lock();
@@ -103,7 +103,8 @@ public final class PairQuorums {
     }
 
     /**
-     * Sends a heartbeat to one partner. Exactly one callback runs, possibly with SOFAJRaft's locks held.
+     * Confirms leadership by sending a heartbeat to one partner: a voter that forms a quorum together with this leader.
+     * Exactly one callback runs, possibly with SOFAJRaft's locks held.
      *
      * @param confirmed receives the commit index from before the heartbeat
      * @param failed runs if the member is not a partner, is unreachable, or rejects the heartbeat

@@ -73,7 +73,7 @@ final class ReplicatorWakeUps extends ThreadPoolExecutor {
     }
 
     static void endAppend() {
-        APPENDERS_LOOP.set(null); // cheaper than a removal, since the thread will append again
+        APPENDERS_LOOP.set(null); // cheaper than remove(), since the thread will append again
     }
 
     @Override

@@ -120,7 +120,8 @@ final class LateReaders {
         try {
             Set<Long> late = readingThreads();
             while (true) {
-                // these threads have finished their read, and their next one is checked against the new log bounds
+                // These threads have finished their read, and SOFAJRaft checks their next read against the new log
+                // bounds.
                 late.removeAll(readFinished);
                 boolean passed = late.isEmpty() && !lock.hasQueuedThreads();
                 if (passed || System.nanoTime() > end) {

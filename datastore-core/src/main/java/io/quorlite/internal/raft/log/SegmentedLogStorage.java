@@ -48,7 +48,7 @@ public final class SegmentedLogStorage implements LogStorage {
     private static final long IDLE_THREAD_SECONDS = 10;
 
     private static final long SYNC_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int SYNC_BOUNDS = 14; // the largest histogram bound is 8 s
+    private static final int SYNC_BOUNDS = 14; // number of histogram bounds; the largest is 8 s
 
     private final Disk disk;
     private final Path directory;
@@ -348,7 +348,7 @@ public final class SegmentedLogStorage implements LogStorage {
     private Segment activeSegmentFor(long bytes) throws IOException {
         Segment newest = segments.peekLast();
         if (newest != null && (newest.isEmpty() || newest.fits(bytes))) {
-            return newest; // a record that is larger than a segment makes its segment larger
+            return newest; // an empty segment accepts even a record above the size limit
         }
         SegmentHeader header = new SegmentHeader(lastIndex + 1, salts.getAsInt());
         Segment segment = Segment.create(disk, directory, header, options);
@@ -548,7 +548,7 @@ public final class SegmentedLogStorage implements LogStorage {
             }
             failure = cause;
         }
-        // the callback reports the details
+        // onFailure reports the details, so log only the message
         log.error("the Raft log in {} failed and accepts no further writes: {}", directory, cause.toString());
         onFailure.accept(cause);
     }

@@ -38,7 +38,7 @@ public final class VoteStore implements RaftMetaStorage {
     private final SlotFile file;
     private final Consumer<Throwable> onFailure;
     private final OperationCounter writes = new OperationCounter();
-    private volatile long term; // written under this lock
+    private volatile long term; // written under this object's lock
     private PeerId votedFor;
     private boolean failed;
     private boolean closed;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 
 /**
  * The peer addresses that an operator has changed while this member was stopped, and that the Raft log does not have
- * yet. Replaying the log or installing a snapshot restores the old addresses, so the {@link MemberRegistry} keeps those,
- * and applies the moves on top. Guarded by the registry's lock.
+ * yet. Replaying the log or installing a snapshot restores the old addresses, so the {@link MemberRegistry} stores the
+ * old addresses and overrides them with these changes (moves). Guarded by the registry's lock.
  *
  * <pre>
  * file "moves"  one line per member: member ID, old address, new address
@@ -49,7 +49,10 @@ final class AddressMoves {
         return moves.isEmpty();
     }
 
-    /** Returns {@code member} with its new address, if it still has the address from which it was moved. */
+    /**
+     * Returns {@code member} with the peer address that an operator has set. Returns it unchanged if there is no such
+     * change, or if its address is no longer the one that the operator replaced.
+     */
     Member applied(Member member) {
         Move move = moves.get(member.id());
         return move == null || !move.from().equals(member.peerAddress())
@@ -57,7 +60,10 @@ final class AddressMoves {
                 : new Member(member.id(), member.name(), move.to(), member.learner(), member.clientUrls());
     }
 
-    /** Records that {@code member}, with the address that the log has, is now reached at {@code address}. */
+    /**
+     * Records that an operator has changed the peer address of {@code member} to {@code address}. {@code member} must
+     * carry the old address, as stored in the Raft log.
+     */
     void put(Member member, PeerAddress address) {
         moves.put(member.id(), new Move(member.peerAddress(), address));
     }

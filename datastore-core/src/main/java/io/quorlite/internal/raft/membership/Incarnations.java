@@ -41,7 +41,9 @@ public final class Incarnations implements Admission {
     private static final long SAVE_RETRY_SECONDS = 5;
     private static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The running member's components. {@code worker} writes the file. */
+    /**
+     * The components that are available once the member has started. {@code worker} writes the file of incarnation IDs.
+     */
     private record Started(PeerTransport transport, Membership membership, ScheduledExecutorService worker) {}
 
     private final Path file;
@@ -63,7 +65,10 @@ public final class Incarnations implements Admission {
         this.known = known;
     }
 
-    /** Reads the file, and durably gives this member an incarnation ID if it has none. */
+    /**
+     * Reads the known incarnation IDs (random numbers that identify each member's Raft directory) from {@code file}.
+     * Generates and durably stores an ID for this member if it has none.
+     */
     public static Incarnations open(Path file, long selfId, MemberRegistry registry, FatalFailures failures)
             throws IOException {
         Map<Long, Long> known = IncarnationFile.read(file);
@@ -84,7 +89,7 @@ public final class Incarnations implements Admission {
         transport.addListener(new PeerListener() {
             @Override
             public void connected(long memberId) {
-                exchange(memberId); // an ID may have been learned during the handshake
+                exchange(memberId); // in case this member learned an ID during the handshake
             }
         });
         membership.onChange(this::exchangeWithAll); // to learn the incarnation IDs of newly added members
@@ -121,8 +126,8 @@ public final class Incarnations implements Admission {
         if (registry.find(memberId) != null) {
             conflicts.put(memberId, conflict);
         }
-        // Stop this member over a peer's claim only if this member dialed the peer at its known address, and the two
-        // agree on the peer's own incarnation ID.
+        // A peer claims that this member had another incarnation ID (data directory). Stop this member only if it
+        // dialed the peer at its known address, and both agree on the peer's own incarnation ID.
         if (dialed && disputed.contains(selfId) && !disputed.contains(memberId)) {
             failures.fatal(new HistoryConflictException("member " + name(selfId)
                     + " has already been bootstrapped with another data directory, according to " + peer
@@ -139,7 +144,10 @@ public final class Incarnations implements Admission {
         return conflicts.get(memberId);
     }
 
-    /** Returns the members whose ID in {@code theirs} is not the known one. If there are none, adopts the new IDs. */
+    /**
+     * Returns the members whose incarnation ID in a peer's list, {@code theirs}, differs from the ID that this member
+     * knows. If there are none, adopts the IDs that are new to this member.
+     */
     private List<Long> mergeUnlessDisputed(Map<Long, Long> theirs) {
         // A node that was never added may start again with an empty directory, so only members are recorded.
         List<Long> members =

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Transfers leadership. A transfer completes when another member is known to be the leader. Thread-safe. */
 public final class LeadershipTransfers {
     /**
-     * How long after this member has transferred leadership the new leader refrains from automatically transferring it
-     * to a higher-ranked voter, if this member outranks that leader. An arbiter does not refrain.
+     * How long this member reports that it gave up leadership by a transfer. During that time, if this member is
+     * preferred as the leader over the new leader, the new leader makes no automatic transfer to a preferred voter,
+     * unless the new leader is an arbiter.
      */
     private static final Duration YIELD = Duration.ofMinutes(10);
 
@@ -50,7 +51,7 @@ public final class LeadershipTransfers {
         this.progress = progress;
         this.selfId = selfId;
         this.timer = timer;
-        this.timeout = electionTimeout.multipliedBy(2); // SOFAJRaft gives up after one election timeout
+        this.timeout = electionTimeout.multipliedBy(2); // SOFAJRaft aborts a transfer after one election timeout
     }
 
     /**
@@ -59,8 +60,8 @@ public final class LeadershipTransfers {
      * @param memberId the target; 0 selects the most up-to-date voter that is responding
      */
     public CompletableFuture<Void> transfer(long memberId) {
-        // SOFAJRaft becomes the leader before the apply thread reports that. Wait for the report, because during a
-        // transfer it would look as if the transfer had failed.
+        // SOFAJRaft becomes the leader before the apply thread reports the new role. Reject the transfer until then,
+        // because a report that arrives during the transfer would look as if the transfer had failed.
         if (!node.isLeader() || !leadership.view().leading()) {
             return failed("only the leader can transfer leadership");
         }

@@ -96,8 +96,8 @@ public final class MemberChanges {
             try {
                 awaitFirstEntry();
                 run(change);
-                // SOFAJRaft's configuration is slightly ahead of the applied one. Wait, so that the caller sees the
-                // change afterwards.
+                // SOFAJRaft's membership is slightly ahead of the membership that this member has applied. Wait until
+                // they match, so that the caller sees the change once it completes.
                 steps.await(SEEN_MILLIS_MAX, () -> membership.current().equals(engine.newestMembers()));
                 changeFinished();
                 result.complete(null);

@@ -263,7 +263,7 @@ public final class MemberRegistry {
                 moves.put(each.member(), address);
             }
         });
-        save(); // the file may not exist yet, and the moves refer to the addresses that are known now
+        save(); // store the old addresses first; the registry file may not exist yet
         moves.save();
     }
 
@@ -272,8 +272,9 @@ public final class MemberRegistry {
     }
 
     /**
-     * Returns a log entry with the moved addresses that the log lacks. If there are none, forgets the moves and returns
-     * null. This member must have applied all committed entries, because older entries have older addresses.
+     * Returns a log entry with the peer addresses that an operator changed while this member was stopped, and that the
+     * Raft log still lacks. If there are none, clears the stored address changes and returns null. This member must
+     * have applied all committed entries, because older entries have older addresses.
      */
     synchronized byte @Nullable [] entryOfMoves() throws IOException {
         List<Known> moved = known.values().stream()
@@ -339,8 +340,8 @@ public final class MemberRegistry {
         Member known = before.member();
         Member update = received.member();
         boolean hasUrls = !update.clientUrls().isEmpty();
-        // An update keeps the known value of each part that it omits. An update with neither part changes only the
-        // state.
+        // If the update omits the peer address or the client URLs, keep the known value. An update that omits both
+        // changes only the member's lifecycle state.
         Member now = new Member(
                 known.id(),
                 hasAddress(update) || hasUrls ? update.name() : known.name(),

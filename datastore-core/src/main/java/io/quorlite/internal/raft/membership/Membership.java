@@ -237,14 +237,14 @@ public final class Membership {
             List<Long> kept = new ArrayList<>();
             members.forEach(member -> kept.add(member.id()));
             LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);
-            if (newest != null) { // voters that are only in an unapplied configuration may have to vote
+            if (newest != null) { // an election may need voters of an unapplied configuration
                 newest.members().listPeers().forEach(voter -> kept.add(PeerIds.memberId(voter)));
             }
             if (expected != 0) {
                 kept.add(expected);
             }
             kept.addAll(joiningMembers);
-            kept.removeIf(registry::isGone); // a log replay passes through configurations with removed members
+            kept.removeIf(registry::isGone); // replayed old configurations may list removed members
             transport.keepConnected(kept);
         }
     }

@@ -88,7 +88,7 @@ final class MembershipChangeSteps {
         try {
             result.get(EMPTY_ENTRY_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            // The caller polls again.
+            // No result yet. The calling method polls again.
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }

@@ -10,7 +10,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a member's {@link AddressMoves} to the Raft log, once the cluster has a leader again. Used by one thread. */
+/**
+ * Writes to the Raft log the peer addresses that an operator changed while this member was stopped
+ * ({@link AddressMoves}), once the cluster has a leader again. Used by one thread.
+ */
 public final class MovePublisher {
     private static final long RETRY_MILLIS = 250;
 
@@ -22,7 +25,7 @@ public final class MovePublisher {
     private @Nullable CompletableFuture<Long> caughtUpIndex;
 
     /**
-     * Creates the publisher.
+     * Creates the component that writes changed peer addresses to the Raft log.
      *
      * @param propose proposes an entry, which may be lost
      */
@@ -39,7 +42,10 @@ public final class MovePublisher {
         this.failures = failures;
     }
 
-    /** Publishes the moves on {@code worker}, retrying until none is left. Does nothing if there are no moves. */
+    /**
+     * Proposes the changed peer addresses on {@code worker}, and retries until the Raft log has all of them. Does
+     * nothing if no address was changed.
+     */
     public void start(ScheduledExecutorService worker) {
         if (registry.hasMoves()) {
             var unused = worker.schedule(

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionException;
  * download, and then occupy it for long, which delays the Raft log's syncs. Not thread-safe.
  */
 final class BackgroundSync implements Closeable {
-    /** The written bytes after which a sync starts, unless one is still running. */
+    /** The number of bytes written after which a background sync starts, unless the previous sync is still running. */
     static final long BYTES = 32L << 20;
 
     private final Sync sync;

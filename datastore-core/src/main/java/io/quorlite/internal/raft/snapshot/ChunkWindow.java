@@ -37,7 +37,10 @@ final class ChunkWindow {
         return chunks;
     }
 
-    /** Reports that a chunk of {@code length} bytes arrived {@code nanos} after its request or the previous chunk, including its retries. */
+    /**
+     * Adapts the chunk size and the number of chunks in flight after a chunk of {@code length} bytes has arrived.
+     * {@code nanos} is the time, including retries, since the chunk was requested or the previous chunk arrived.
+     */
     void arrived(int length, long nanos) {
         if (nanos > FAST_NANOS) {
             chunks = 1;

@@ -14,7 +14,10 @@ public interface LiveSnapshot extends SnapshotBytes, Closeable {
     /** Returns the snapshot's size in bytes. */
     long length();
 
-    /** Returns the size of the database's WAL, as a multiple of the size at which a copy should replace this snapshot. */
+    /**
+     * Returns the WAL's size divided by a threshold. The WAL grows while this snapshot is open, so at 1 or more the
+     * sender should copy the snapshot to a file and release the database.
+     */
     double walShare();
 
     /** Releases the snapshot, so that the database can checkpoint its WAL again. Later reads fail. */

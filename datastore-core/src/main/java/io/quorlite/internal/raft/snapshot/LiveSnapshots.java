@@ -23,13 +23,17 @@ public interface LiveSnapshots {
     DatabaseCopy copyUnverified(Path target) throws IOException;
 
     /**
-     * Verifies the downloaded snapshot {@code copy}, which may be modified, and leaves the replica's data untouched.
-     * Unless {@link #discardVerified} is called first, {@link Replica#install} then does not verify {@code copy} again.
+     * Verifies the downloaded snapshot file {@code copy}. May modify that file, but leaves the replica's data
+     * untouched. Unless {@link #discardVerified} is called first, {@link Replica#install} then does not verify
+     * {@code copy} again.
      *
      * @throws IOException if the snapshot is corrupt or cannot be read
      */
     void verify(Path copy) throws IOException;
 
-    /** Forgets a verified snapshot that was not installed, and deletes its unpacked files. Must precede any change to its file. */
+    /**
+     * Forgets a verified snapshot that was not installed, and deletes its unpacked files. Must be called before the
+     * downloaded snapshot file is changed.
+     */
     void discardVerified() throws IOException;
 }

@@ -28,10 +28,10 @@ final class OfferedSnapshot implements SnapshotBytes {
      */
     SnapshotMessages.@Nullable Opened opened;
 
-    /** The source of the bytes, or null if they are in {@link #file}. */
+    /** The open database from which the snapshot's bytes are read, or null if they are read from {@link #file}. */
     @Nullable LiveSnapshot live;
 
-    /** The task that watches the WAL of {@link #live}. */
+    /** The periodic task that checks how large the database's WAL has grown while {@link #live} blocks checkpoints. */
     @Nullable Future<?> walWatch;
 
     /** Whether {@link #live} is being copied to {@link #file}. */
@@ -66,7 +66,10 @@ final class OfferedSnapshot implements SnapshotBytes {
         }
     }
 
-    /** Releases the live database, after which the bytes are read from {@link #file}. */
+    /**
+     * Closes the live snapshot, so that the database can checkpoint its WAL again. The snapshot's bytes are then read
+     * from {@link #file}.
+     */
     void unpin() throws IOException {
         if (walWatch != null) {
             walWatch.cancel(false);

@@ -44,7 +44,7 @@ public final class SnapshotDownload {
      * @param source the sender's member ID
      * @param senderVerified whether the sender has verified the snapshot's content
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // equals() is never called
     public record Received(
             Path file, long appliedIndex, boolean exact, byte[] members, long source, boolean senderVerified) {}
 

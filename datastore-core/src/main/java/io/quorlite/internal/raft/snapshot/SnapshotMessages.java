@@ -47,7 +47,7 @@ public final class SnapshotMessages {
      * @param members the encoded {@link MemberRegistry} as of that entry or later; empty if the sender does not report
      *     it
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // equals() is never called
     record Opened(long snapshotId, long length, int crc, long appliedIndex, byte[] members) {
         byte[] encode() {
             return ByteBuffer.allocate(OPENED_BYTES + Long.BYTES + members.length)

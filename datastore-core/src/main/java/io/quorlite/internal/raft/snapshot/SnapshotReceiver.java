@@ -47,12 +47,12 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
     private final Replica replica;
     private final SnapshotDownload.Context context;
     private final FatalFailures failures;
-    private @Nullable PendingRequest waiting; // all guarded by this
+    private @Nullable PendingRequest waiting; // this and the following fields are guarded by this object's lock
     private @Nullable SnapshotDownload download;
     private @Nullable Received ready;
-    private boolean readyVerified; // whether this member has verified and unpacked the snapshot in the field ready
+    private boolean readyVerified; // whether this member has verified and unpacked the download
     private long suspect; // the member whose last snapshot was rejected, or 0
-    private boolean installing; // includes the verification
+    private boolean installing; // whether a snapshot is being verified or installed
     private @Nullable Thread verifying;
     private boolean closed;
     private long usedNanos = System.nanoTime();
@@ -151,7 +151,8 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
         return (next.localDatabaseSuffices() && replica.appliedIndex() >= next.index())
                 || (ready != null
                         && ready.appliedIndex() >= next.index()
-                        // a LocalInstall needs the file as it was downloaded, but the verification unpacks it
+                        // A request from this member itself (LocalInstall) needs the file as downloaded, so it cannot
+                        // use a snapshot that verification has unpacked.
                         && (next.localDatabaseSuffices() || !readyVerified));
     }
 
@@ -191,8 +192,9 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
     }
 
     /**
-     * Makes the sender of an unverified snapshot verify its database, by opening a verified snapshot. The sender does so
-     * even if another member becomes the leader and sends the next snapshot.
+     * Handles a snapshot that failed verification here. If the sender had not verified the snapshot, requests a
+     * verified one, which forces the sender to check its own database for corruption. That check then runs even if
+     * another member becomes the leader and sends the next snapshot.
      */
     private void rejected(Received received) {
         if (received.senderVerified()) {
@@ -347,7 +349,7 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
         }
         if (verifier != null) {
             try {
-                verifier.join(); // it writes to the directory too
+                verifier.join(); // the verification thread also writes to the staging directory
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -49,7 +49,10 @@ public final class SnapshotSender {
     private static final long FAILURE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
     private static final long WAL_POLL_MILLIS = 500;
 
-    /** The {@link LiveSnapshot#walShare} at which a snapshot is dropped, because its copy is still not complete. */
+    /**
+     * The WAL size at which a live snapshot is dropped if it is still being copied to a file, as a multiple of the WAL
+     * size that starts the copy ({@link LiveSnapshot#walShare}).
+     */
     private static final int WAL_SHARE_MAX = 4;
 
     private final Replica replica;
@@ -60,7 +63,7 @@ public final class SnapshotSender {
     private final FatalFailures failures;
     private final TreeMap<Long, OfferedSnapshot> snapshots = new TreeMap<>();
     private @Nullable String lastFailure;
-    private byte[] chunkResponse = new byte[0]; // reused, because the transport copies a response at once
+    private byte[] chunkResponse = new byte[0]; // reusable, because the transport copies each response immediately
     private long retryNanos;
     private long nextId = System.nanoTime(); // must not collide with the IDs of an earlier process run
 
@@ -167,7 +170,8 @@ public final class SnapshotSender {
     }
 
     private void offer(OfferedSnapshot snapshot, @Nullable LiveSnapshot live, long length, int crc, long appliedIndex) {
-        // The member list is at least as new as the snapshot, because entries are applied to it before the database.
+        // The member list is at least as new as the snapshot, because log entries are applied to the member list before
+        // they are applied to the database.
         byte[] members = registry.encoded();
         owner.execute(() -> {
             lastFailure = null;
@@ -194,7 +198,10 @@ public final class SnapshotSender {
         }
     }
 
-    /** Replaces a live snapshot with a copy. On failure the receivers open a new snapshot, and fetch the blocks that differ. */
+    /**
+     * Copies a live snapshot to a file and serves it from there, which releases the database. If the copy fails, the
+     * receivers open a new snapshot and fetch only the blocks that differ.
+     */
     private void replaceByCopy(OfferedSnapshot snapshot, LiveSnapshot live) {
         try {
             snapshot.copyFrom(live);

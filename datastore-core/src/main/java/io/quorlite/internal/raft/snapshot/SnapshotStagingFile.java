@@ -54,7 +54,10 @@ public class SnapshotStagingFile {
         fetched = Math.max(fetched, offset);
     }
 
-    /** Discards the download progress, so that the next download compares the file from the beginning. */
+    /**
+     * Discards the download progress, so that the next download compares all of the staging file's blocks with the
+     * sender's hashes.
+     */
     void resetProgress() {
         source = 0;
     }

@@ -121,7 +121,8 @@ public final class SnapshotStore implements SnapshotStorage {
             SnapshotMeta meta = SnapshotMeta.parseFrom(offered.record());
             Received copy = downloads.received(meta.getLastIncludedIndex());
             if (copy != null && copy.members().length > 0) {
-                // the log entries that changed the member list up to the snapshot's index will not be replayed
+                // merge the sender's member list, because the log entries that changed it up to the snapshot's index
+                // will not be replayed
                 registry.merge(copy.members());
             }
             registry.merge(offered.members());

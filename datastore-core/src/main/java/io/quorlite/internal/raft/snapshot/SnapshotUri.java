@@ -13,7 +13,7 @@ import java.util.HexFormat;
  * quorlite:SOURCE:RECORD:MEMBERS    RECORD and MEMBERS in hexadecimal
  * </pre>
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // equals() is never called
 public record SnapshotUri(long source, byte[] record, byte[] members) {
     private static final String SCHEME = "quorlite:";
 

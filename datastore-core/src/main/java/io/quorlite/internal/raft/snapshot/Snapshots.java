@@ -120,7 +120,7 @@ public final class Snapshots {
 
     /** Returns whether log compaction is currently delayed because a member needs the entries. */
     public boolean isHeld() {
-        // the field alone can be stale, because it is updated only when entries are applied
+        // recheck, because the held flag is updated only when entries are applied, and so can be stale
         return held && retention.isNeeded(store.lastIndex());
     }
 

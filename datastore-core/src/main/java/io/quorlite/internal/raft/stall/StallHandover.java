@@ -34,7 +34,8 @@ public final class StallHandover {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * The time allowed for this leader's last entries to reach the voters. After it, the voters' logs no longer change.
+     * The time that a resigning leader waits before it tells its successor to start an election, so that the leader's
+     * last entries reach the voters and their logs no longer change.
      */
     private static final long SETTLE_MILLIS = 100;
 

@@ -23,10 +23,15 @@ import org.slf4j.LoggerFactory;
 
 /** Observes this member's disk, apply thread, commit index and links, and reports their impairments. Thread-safe. */
 public final class StallMonitor {
-    /** The age at which a log write is a stall. A healthy disk needs milliseconds, and a busy one under a second. */
+    /**
+     * The time after which an unfinished Raft log write counts as a stall. A healthy disk needs milliseconds, and a
+     * busy one under a second.
+     */
     private static final long DISK_MILLIS = 2_000;
 
-    /** The age at which an apply or a commit is a stall. Requests have timed out by then. */
+    /**
+     * The time after which an unfinished apply or commit counts as a stall. Client requests have timed out by then.
+     */
     private static final long APPLY_MILLIS = 5_000;
 
     /**
@@ -35,7 +40,9 @@ public final class StallMonitor {
      */
     private static final long SLOW_MILLIS = 1_000;
 
-    /** How long after a slow operation this member is not offered as a leader. */
+    /**
+     * How long this member is excluded as a successor to the leader after one of its log writes or applies was slow.
+     */
     private static final long SLOW_REMEMBERED_MILLIS = 5_000;
 
     /** The time without a log write after which a sync tests the disk, so that an idle member notices a stall. */
@@ -62,7 +69,7 @@ public final class StallMonitor {
     private final OperationCounter probes = new OperationCounter();
     private final AtomicBoolean probing = new AtomicBoolean();
 
-    // The clocks and sinceSlowMillis belong to the ticking thread.
+    // The StallClock fields and sinceSlowMillis are used only by the thread that runs the periodic observations.
     private final StallClock logClock = new StallClock();
     private final StallClock voteClock = new StallClock();
     private final StallClock probeClock = new StallClock();

@@ -47,7 +47,10 @@ public final class Leadership {
         return resignedTerm;
     }
 
-    /** Returns whether this member became a ready leader, even if it has since resigned. */
+    /**
+     * Returns whether this member became the leader and applied its first entry of the term, even if it has since
+     * resigned.
+     */
     public boolean wasReady() {
         return view.ready();
     }

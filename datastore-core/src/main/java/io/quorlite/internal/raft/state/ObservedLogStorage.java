@@ -259,7 +259,7 @@ public final class ObservedLogStorage implements LogStorage {
             configurations.tailMap(configuration.index(), true).clear();
             configurations.put(configuration.index(), configuration);
             while (configurations.size() > 1 && configurations.higherKey(configurations.firstKey()) <= durableIndex) {
-                // a newer configuration at or before the durably applied index has replaced the oldest one
+                // drop the oldest configuration, because the database has durably applied a newer one
                 configurations.pollFirstEntry();
             }
         }

@@ -46,7 +46,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
     private final Admission admission;
     private final Owner owner;
     private boolean finished;
-    private long welcomed; // the member whose incarnation IDs are awaited; 0 before its first message
+    private long welcomed; // the peer whose incarnation IDs are awaited; 0 before its Hello
 
     AcceptingHandshake(PeerTransportConfig config, Admission admission, Owner owner) {
         this.config = config;
@@ -112,7 +112,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
             welcomed = hello.fromMemberId();
             ctx.writeAndFlush(Hello.writeBlock(reply, admission.incarnations()));
         } else if (problem == null) {
-            ctx.writeAndFlush(reply); // before the connection can write any frame
+            ctx.writeAndFlush(reply); // send the handshake reply before any frame can be written
             establish(ctx, hello.fromMemberId(), false);
         } else {
             finished = true;

@@ -17,13 +17,18 @@ public interface Admission {
      */
     boolean removed(long memberId);
 
-    /** Returns the encoded incarnation IDs that this member knows, for the handshake; at most 65,535 bytes. */
+    /**
+     * Returns the encoded incarnation IDs that this member knows, for the handshake; at most 65,535 bytes. An
+     * incarnation ID is a random number that identifies one member's Raft directory, and so reveals a member that has
+     * lost its data.
+     */
     default byte[] incarnations() {
         return new byte[0];
     }
 
     /**
-     * Compares a peer's {@link #incarnations} with this member's, and learns the new ones if there is no conflict.
+     * Compares the IDs of the members' Raft directories that a peer knows ({@link #incarnations}) with those that this
+     * member knows. If no member has two different IDs, adopts the IDs that are new to this member.
      *
      * @param dialed whether this member opened the connection, so that the peer is known to be at the member's address
      * @return why the two members must not exchange messages, or null if they may

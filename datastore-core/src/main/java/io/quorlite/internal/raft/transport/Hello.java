@@ -20,7 +20,8 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
     static final int REMOVED = 2;
 
     /**
-     * The status of a member that exchanges incarnation IDs and reassembles fragments. Release 0.3 ignores the dialing
+     * The handshake status with which a member announces two protocol extensions: it exchanges incarnation IDs (which
+     * identify the members' Raft directories), and it reassembles fragmented frames. Release 0.3 ignores the dialing
      * side's status, and responds with {@link #WELCOME}.
      */
     static final int EXTENDED = 3;
@@ -49,12 +50,15 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
         return true;
     }
 
-    /** Writes a block: a length of two bytes, and that many bytes. */
+    /** Writes a byte array, preceded by its length in two bytes. */
     static ByteBuf writeBlock(ByteBuf out, byte[] block) {
         return out.writeShort(block.length).writeBytes(block);
     }
 
-    /** Reads a block, or returns null and reads nothing if the block has not arrived completely. */
+    /**
+     * Reads a byte array that is preceded by its length in two bytes. Returns null and consumes nothing if the array
+     * has not arrived completely.
+     */
     static byte @Nullable [] readBlock(ByteBuf in) {
         if (in.readableBytes() < Short.BYTES
                 || in.readableBytes() < Short.BYTES + in.getUnsignedShort(in.readerIndex())) {

@@ -43,7 +43,10 @@ final class OutboundPeer implements PeerConnection.Owner {
      */
     private static final int SHORT_CONNECTIONS_LOGGED = 5;
 
-    /** How often the connect timeout doubles, so that a link with a long round trip can connect at all. */
+    /**
+     * The maximum number of times that the connect timeout is doubled after timeouts. Doubling lets a link with a long
+     * round-trip time connect at all.
+     */
     private static final int TIMEOUT_DOUBLINGS_MAX = 2;
 
     private enum State {

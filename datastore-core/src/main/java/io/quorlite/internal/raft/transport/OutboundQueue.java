@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class OutboundQueue {
     /**
-     * The bytes by which the queue may exceed its limit for short frames only, so that small responses can be sent even
-     * if large frames fill the queue.
+     * The extra bytes that short frames may use beyond the queue's limit, so that small responses can be sent even if
+     * large frames fill the queue.
      */
     private static final long SHORT_FRAMES_BYTES = 1 << 20;
 
@@ -94,9 +94,11 @@ final class OutboundQueue {
         return flushedBytes;
     }
 
-    /** Writes the queued frames as far as the window allows, or drops them if the channel is closed. Event loop only. */
+    /**
+     * Writes as many queued frames as the send window allows, or drops them if the channel is closed. Event loop only.
+     */
     void drain() {
-        drainScheduled.set(false); // before reading the queue, so that any later add schedules another drain
+        drainScheduled.set(false); // reset before polling, so that a later add() schedules a new drain
         if (!channel.isActive()) {
             for (Entry entry = bulk.poll(); entry != null; entry = bulk.poll()) {
                 drop(entry, calls::neverWritten);
@@ -120,7 +122,7 @@ final class OutboundQueue {
         channel.flush();
     }
 
-    /** Returns whether bulk frames are waiting for the window. Event loop only. */
+    /** Returns whether non-urgent (bulk) frames are queued until the send window has space. Event loop only. */
     boolean isBacklogged() {
         return !bulk.isEmpty();
     }
@@ -157,7 +159,10 @@ final class OutboundQueue {
         }
     }
 
-    /** Writes the next {@code count} bytes of the first bulk frame, which end at {@code position} in the window. */
+    /**
+     * Writes the next {@code count} bytes of the oldest queued non-urgent (bulk) frame. {@code position} is the total
+     * number of bulk bytes sent on the connection, including these.
+     */
     private void writePart(Entry entry, int count, long position) {
         if (count < entry.size) {
             channel.write(Frame.fragmentHeader(channel.alloc(), count));
@@ -206,7 +211,10 @@ final class OutboundQueue {
             this.call = call;
         }
 
-        /** Returns whether the frame is a request that need not be sent. A frame that was begun must be finished. */
+        /**
+         * Returns whether the frame is a request that its caller no longer wants sent. Returns false for a partly
+         * written frame, which must be finished.
+         */
         boolean isObsolete(long nowNanos) {
             return call != null
                     && frame.readableBytes() == size

@@ -2,7 +2,10 @@ package io.quorlite.internal.raft.transport;
 
 /** The request type numbers (kinds) of the protocol between members. A number must never change its meaning. */
 public final class PeerKinds {
-    /** The request type of the transport's own frames: pings, markers and fragments. */
+    /**
+     * The request type of the transport's own frames: pings, the flow control markers that the peer echoes, and
+     * fragments of large frames.
+     */
     static final int CONTROL = 0;
 
     /** The lowest request type number reserved for SOFAJRaft's RPCs, such as AppendEntries. */

@@ -18,7 +18,10 @@ public interface PeerPort {
     /** Returns whether the connections use TLS. */
     boolean usesTls();
 
-    /** Adds TLS to the empty pipeline of an accepted connection. No data of a rejected peer may pass the handlers. */
+    /**
+     * Adds TLS to the empty pipeline of an accepted connection. The added handlers must not pass on any data from a
+     * peer that they reject.
+     */
     void secureAccepted(ChannelPipeline pipeline);
 
     /** Adds TLS to the empty pipeline of a connection to {@code peer}. */

@@ -30,7 +30,7 @@ final class PeerTraffic {
         receivedBytes.add(received);
     }
 
-    /** Records that a part of a large amount of data has crossed the link, in either direction. */
+    /** Records that a bulk transfer with this peer has just made progress, in either direction. */
     void transferred(long nowNanos) {
         transferNanos = nowNanos;
     }

@@ -8,10 +8,16 @@ final class PendingCall {
     final ReplyListener listener;
     final long queuedNanos = System.nanoTime();
 
-    /** The deadline on the clock of {@link PendingCalls}; set when the request has been written. */
+    /**
+     * The call's deadline, on a clock that {@link PendingCalls} pauses while a fragmented response arrives. Set when
+     * the request has been written.
+     */
     long deadlineNanos;
 
-    /** The position in the {@link SendWindow} at which the request ends; 0 if the request bypassed the window. */
+    /**
+     * The number of bytes sent through the connection's {@link SendWindow} up to the end of this request; 0 if the
+     * request bypassed the window.
+     */
     long position;
 
     PendingCall(long requestId, int kind, long timeoutNanos, ReplyListener listener) {

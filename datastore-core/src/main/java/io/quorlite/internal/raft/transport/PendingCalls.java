@@ -67,8 +67,8 @@ final class PendingCalls {
     }
 
     /**
-     * Ends the calls that have succeeded without a response. Returns the highest position in the {@link SendWindow} at
-     * which one of their requests ends, or 0.
+     * Removes the calls whose callers have learned of their success without a response. Returns the {@link SendWindow}
+     * position (a byte count) up to which these calls prove that the peer has read, or 0.
      */
     long forgetSucceeded() {
         long position = 0;
@@ -86,7 +86,10 @@ final class PendingCalls {
         return position;
     }
 
-    /** Postpones all deadlines by the time that a part of a response took to arrive. */
+    /**
+     * Postpones the deadlines of all pending calls by {@code nanos}, the time that one fragment of a large response
+     * took to arrive.
+     */
     void pause(long nanos) {
         pausedNanos += nanos;
     }
@@ -131,7 +134,7 @@ final class PendingCalls {
         written.clear();
         inferred.clear();
         if (expiry != null) {
-            expiry.cancel(false); // the task would retain the connection until its deadline
+            expiry.cancel(false); // until it runs, the timer task would keep the connection in memory
             expiry = null;
         }
         for (PendingCall call : lost) {

@@ -34,7 +34,10 @@ final class SegmentSize {
         return small;
     }
 
-    /** Records that a connection or its handshake has timed out. The next attempt tries the other segment size. */
+    /**
+     * Records that a connection or its handshake has timed out. The next attempt switches from full to small TCP
+     * segments, or back.
+     */
     void hung() {
         small = !small && supported;
     }
@@ -45,8 +48,9 @@ final class SegmentSize {
     }
 
     /**
-     * Returns whether to use a connection whose handshake took {@code nanos}. If small segments did not help at once, the
-     * peer was merely paused or cut off, and the caller should dial again with full segments.
+     * Returns whether to use a connection whose handshake took {@code nanos}. Returns false if the handshake was slow
+     * even with small TCP segments. The earlier timeout then came from a paused or unreachable peer, not from the MTU,
+     * and the caller should dial again with full segments.
      */
     boolean accepts(long nanos) {
         boolean needless = small && nanos > PROMPT_NANOS;

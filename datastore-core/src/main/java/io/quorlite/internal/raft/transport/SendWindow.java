@@ -28,7 +28,10 @@ final class SendWindow {
     private static final int MARKERS_PER_WINDOW = 4;
     private static final int FRAGMENT_BYTES_MAX = 256 << 10;
 
-    /** A marker that the peer has not echoed yet, with the bytes that were in transit when it was sent. */
+    /**
+     * A flow control frame (marker) that the peer has not echoed yet, with the number of bytes that were in transit
+     * when the marker was sent.
+     */
     private record Marker(long position, long sentNanos, long inTransit) {}
 
     private final Queue<Marker> markers = new ArrayDeque<>();
@@ -37,7 +40,7 @@ final class SendWindow {
     private long marked;
     private long received;
     private long measuredNanos;
-    private long emptyLinkNanos = Long.MAX_VALUE; // the shortest round trip
+    private long emptyLinkNanos = Long.MAX_VALUE; // the shortest measured round trip, taken as that of an idle link
 
     /**
      * Returns how many bytes of a frame to write now: the whole remainder if it fits, one fragment if it does not, and
@@ -45,7 +48,7 @@ final class SendWindow {
      */
     int allowance(int remainingBytes, long nowNanos) {
         if (bytes > BYTES_INITIAL && markers.isEmpty() && nowNanos - measuredNanos > MEASUREMENT_NANOS_MAX) {
-            bytes = BYTES_INITIAL; // the link may have changed
+            bytes = BYTES_INITIAL; // the last measurement is old, and the link may have changed
         }
         long free = bytes - (sent - received);
         if (free <= 0) {
@@ -63,8 +66,9 @@ final class SendWindow {
     }
 
     /**
-     * Returns the position for which the caller must send a marker now, or 0 if none is due. A connection that uses
-     * less than half of its window needs no markers.
+     * Returns the number of bulk bytes sent so far if the caller must now send a marker, or 0 if none is due. A marker
+     * is a frame that the peer echoes to acknowledge those bytes. A connection that uses less than half of its window
+     * needs no markers.
      */
     long nextMarker(long nowNanos) {
         if (sent - received < bytes / 2 || sent - Math.max(marked, received) < bytes / MARKERS_PER_WINDOW) {

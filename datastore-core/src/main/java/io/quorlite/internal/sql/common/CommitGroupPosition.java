@@ -1,7 +1,8 @@
 package io.quorlite.internal.sql.common;
 
 /**
- * How far an SQL database has applied the Raft log. It is stored in the database file, atomically with the data.
+ * The position up to which an SQL database has applied the Raft log. The position is stored in the database file,
+ * atomically with the data.
  *
  * @param sequence the sequence number of the last applied commit group
  * @param hash the checksum of all pages; in a database that is still replicated by statements, the cumulative hash of their results

@@ -86,9 +86,9 @@ public final class SessionMemory {
         }
 
         /**
-         * Returns whether the caller may copy one value before it knows and charges the value's size. That is allowed
-         * if the limit has enough free memory for this copy and all other such copies in progress, at the largest size
-         * of a value. After true, the caller must call {@link #endUnmeasuredCopy}.
+         * Returns whether the caller may copy one result value first, and charge its size to this account afterwards.
+         * That is allowed if the shared limit has enough free memory for all such copies in progress, even if each
+         * value has the maximum size. If the result is true, the caller must later call {@link #endUnmeasuredCopy}.
          */
         public boolean beginUnmeasuredCopy() {
             int copies = unmeasuredCopies.get();

@@ -26,7 +26,8 @@ public final class DeterministicContext {
      * Sets the context for a statement that writes.
      *
      * @param timeless the functions that must not read the current time in this statement, as a mask of {@link TimeFunction#bit}s
-     * @param onEveryMember whether the statement is replicated as a statement, as in a cluster of version 0.2
+     * @param onEveryMember whether every member executes the statement, as in a cluster of version 0.2, instead of
+     *     receiving the changed pages
      */
     public void setForWrite(long timeMillis, SeededRandom numbers, int timeless, boolean onEveryMember) {
         set(timeMillis, numbers, onEveryMember, timeless);

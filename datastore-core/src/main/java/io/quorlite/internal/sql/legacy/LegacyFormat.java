@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
  * The operations on a database in the format of release 0.2: applying groups of statements, and the conversion to page replication. Used by the holder of the write lock.
  */
 public final class LegacyFormat {
-    /** The suffix of the copy that a member keeps of a database that had diverged from the leader's when it was converted to page replication. */
+    /**
+     * The file name suffix under which a member keeps a copy of its database, if the conversion to page replication
+     * finds that its rows differ from the leader's.
+     */
     public static final String DIVERGED_SUFFIX = ".diverged";
 
     /** The statement timeout in a cluster of version 0.2, where every member must execute each statement. */

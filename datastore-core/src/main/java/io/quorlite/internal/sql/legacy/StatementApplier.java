@@ -74,7 +74,7 @@ public final class StatementApplier {
     private static long execute(SqlWriter writer, SqlTransaction transaction, long groupMillis, long baseHash)
             throws SQLException {
         StatementRecorder results = new StatementRecorder(transaction.seed(), groupMillis, baseHash);
-        writer.savepoint(); // as on the leader, because some virtual tables write at each savepoint
+        writer.savepoint(); // match the leader: some virtual tables write at each savepoint
         int ordinal = 0;
         for (SqlStatement statement : transaction.statements()) {
             writer.restoreSessionState(statement.sessionState());

@@ -63,13 +63,14 @@ public final class StatementRecorder {
                 && (words.size() == 1
                         || words.get(1).equals(";")
                         || words.size() == 2 && SqlTokens.unquoted(words.get(1)).equalsIgnoreCase("main"));
-        if (analyzesAll) { // SQLite's own order of tables can differ between members
+        if (analyzesAll) { // name each table: SQLite's own order can differ between members
             return writer.tables().stream()
                     .map(table -> "ANALYZE main." + table)
                     .toList();
         }
         if (traits.isPragma("incremental_vacuum") && !traits.sql().equals(StatementTraits.INCREMENTAL_VACUUM)) {
-            return List.of(StatementTraits.INCREMENTAL_VACUUM); // the only spelling that release 0.2 runs to completion
+            return List.of(
+                    StatementTraits.INCREMENTAL_VACUUM); // release 0.2 runs only this form of the pragma to completion
         }
         return traits.isPragma("optimize") ? List.of() : null;
     }

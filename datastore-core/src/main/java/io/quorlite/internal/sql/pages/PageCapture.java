@@ -10,7 +10,10 @@ import java.util.Arrays;
  * thread-safe.
  */
 public final class PageCapture {
-    /** The size at which a chunk is complete. Entries of the key-value store wait for at most one chunk in the Raft log. */
+    /**
+     * The size, in bytes, at which a chunk of changed pages is ended. A large SQL transaction thus delays a key-value
+     * entry in the Raft log by at most one chunk.
+     */
     public static final int CHUNK_BYTES = 512 << 10;
 
     /** An iterator over the pages of the old version that may have changed. */

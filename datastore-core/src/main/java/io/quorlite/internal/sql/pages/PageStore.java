@@ -70,7 +70,8 @@ public final class PageStore implements Closeable {
     }
 
     /**
-     * Opens the files of a database on which an SQLite connection has already run a transaction. The caller must close all connections before the result.
+     * Opens the files of a database on which an SQLite connection has already run a transaction. The caller must close
+     * all SQLite connections before it closes the returned store.
      *
      * @param checksums the page checksums from the last time that the file was open, or an empty table
      */
@@ -103,7 +104,7 @@ public final class PageStore implements Closeable {
         return gate.writeLock();
     }
 
-    /** The database as of a number of WAL frames. */
+    /** A view of the database that consists of the database file plus the first {@code frames} frames of the WAL. */
     private final class Version implements PageImage {
         private final int frames;
         private final int pageCount;
@@ -149,7 +150,10 @@ public final class PageStore implements Closeable {
         return content;
     }
 
-    /** Takes control of the wal-index header if SQLite has it, and returns the committed state. */
+    /**
+     * Returns the WAL's committed state. If SQLite has been managing the wal-index header, this class takes over its
+     * management.
+     */
     private WalState control() throws IOException {
         WalState live = index.state();
         WalState known = committed;
@@ -238,7 +242,10 @@ public final class PageStore implements Closeable {
                 old, checksumsAt(base, old), version(after), writtenPages(before.frames(), after.frames()), pageBytes);
     }
 
-    /** Returns the pages of the frames after {@code before} and up to {@code after}. */
+    /**
+     * Returns the numbers of the pages written in the WAL frames after {@code before}, up to and including
+     * {@code after}. Each page is returned once.
+     */
     private PageCapture.Candidates writtenPages(int before, int after) {
         PrimitiveIterator.OfInt frames =
                 IntStream.rangeClosed(before + 1, after).iterator();

@@ -29,7 +29,10 @@ public final class WalCheckpoints implements AutoCloseable {
     /** The WAL size above which the transactions of idle clients are aborted if they block a checkpoint. */
     public static final long WAL_BYTES_LIMIT = 128 << 20;
 
-    /** The WAL size above which active readers are aborted too, unless the database itself is larger. */
+    /**
+     * The WAL size above which even active readers are aborted if they block a checkpoint, unless the database is
+     * larger than the WAL.
+     */
     public static final long WAL_BYTES_MAX = 256 << 20;
 
     /** The WAL size below which a checkpoint frees too little to be worth running early. */
@@ -54,7 +57,7 @@ public final class WalCheckpoints implements AutoCloseable {
     private final AtomicBoolean syncing = new AtomicBoolean();
     private long checkpointAtBytes = CHECKPOINT_BYTES;
     private long syncedBytes;
-    private volatile long walBytes; // as of the last commit or checkpoint
+    private volatile long walBytes; // the WAL's size as of the last commit or checkpoint
     private volatile long retainedBytes;
     private volatile long checkpointNanos = System.nanoTime();
     private boolean closed; // guarded by this
@@ -116,8 +119,9 @@ public final class WalCheckpoints implements AutoCloseable {
     }
 
     /**
-     * Returns whether the WAL that readers retain is too large to wait for them: it exceeds {@link #WAL_BYTES_MAX} and
-     * the database's size, or half of the free disk space.
+     * Returns whether the WAL that readers keep from being emptied is so large that those readers must be aborted. That
+     * is so if the WAL exceeds both {@link #WAL_BYTES_MAX} and the database's size, or exceeds half of the free disk
+     * space.
      */
     public boolean isAboveHardLimit(long databaseBytes, long freeBytes) {
         return retainedBytes
@@ -157,7 +161,7 @@ public final class WalCheckpoints implements AutoCloseable {
             pages.checkpoint(
                     () -> blocked.set(SqliteDatabase.queryLong(connection, "PRAGMA wal_checkpoint(TRUNCATE)") != 0));
         } catch (SQLException e) {
-            if (!SqliteError.of(e).isFull()) { // after a full disk the WAL is intact, so a later checkpoint can succeed
+            if (!SqliteError.of(e).isFull()) { // ignore a full disk: the WAL is intact for a later checkpoint
                 throw e;
             }
         } finally {

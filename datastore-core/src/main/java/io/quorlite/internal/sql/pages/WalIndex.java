@@ -18,7 +18,10 @@ final class WalIndex implements Closeable {
     private static final int SEGMENT_BYTES = 32_768;
     private static final int SEGMENT_FRAMES = 4_096;
 
-    /** The size of two copies of the header and the checkpoint fields, which take the place of some frames in the first segment. */
+    /**
+     * The size of the start of the wal-index: two copies of its header, and the checkpoint fields. The first segment
+     * therefore indexes fewer frames than the others.
+     */
     private static final int HEADER_BYTES = 136;
 
     private static final int HEADER_FRAMES = HEADER_BYTES / Integer.BYTES;

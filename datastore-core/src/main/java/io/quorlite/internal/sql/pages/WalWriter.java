@@ -13,7 +13,10 @@ final class WalWriter {
     private static final int BUFFER_BYTES_MAX = 256 << 10;
     private static final int BUFFER_FRAMES_MIN = 4;
 
-    /** The bytes of a large transaction after which the WAL is synced. One large sync at the end would delay the Raft log's syncs. */
+    /**
+     * The number of bytes that a large transaction writes between two syncs of the WAL. One large sync at the end would
+     * delay the Raft log's syncs.
+     */
     private static final long SYNC_BYTES = 4 << 20;
 
     private final PositionalFile wal;
@@ -84,7 +87,8 @@ final class WalWriter {
     WalState commit(int page, byte[] content, int pageCount) throws IOException {
         add(page, content, pageCount);
         flush();
-        // Skip the counter value of SQLite's hidden commit, so that the connection that made it discards its cache.
+        // Advance the change counter by 2. SQLite's own commit on the leader, which was hidden from readers, used the
+        // next value, and the connection that made that commit discards its page cache only if it sees a different one.
         return new WalState(
                 base.change() + 2,
                 base.bigEndian(),

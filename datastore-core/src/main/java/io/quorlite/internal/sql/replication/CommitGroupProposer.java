@@ -64,18 +64,18 @@ public final class CommitGroupProposer implements CommitGroupLog {
         try {
             threads.execute(lost);
         } catch (RejectedExecutionException e) {
-            lost.run(); // otherwise the database would stay blocked for writes
+            lost.run(); // run here, or else the database stays blocked for writes
         }
     }
 
     /**
      * Proposes an entry again after a proposal ended with an unknown outcome. The database accepts no writes until the
-     * log decides. If both proposals commit, the second is a no-op. A failure of this proposal does not prove that the
-     * first one failed.
+     * Raft log shows whether the entry was committed. If both proposals commit, the second is a no-op. A failure of
+     * this proposal does not prove that the first one failed.
      *
-     * <p>A group's last entry is retried even if this member has stopped leading, because a failed transfer of
-     * leadership resumes the same term, in which nothing else would decide the group. A group that lacks its last entry
-     * is discarded with the leadership.
+     * <p>A commit group's last entry is retried even if this member has stopped leading: after a failed leadership
+     * transfer the same term continues, and nothing else would settle the group's outcome. A group whose last entry is
+     * missing is discarded when this member loses leadership.
      */
     private void proposeAgain(SqlEntry entry, long term) {
         var unused = proposer.proposeInTerm(entry, term).whenComplete((outcome, failure) -> {

@@ -39,7 +39,7 @@ public final class SqlLogDispatcher implements AutoCloseable {
      */
     public void begin() throws IOException {
         if (state.isCorrupt()) {
-            return; // the list of SQL databases is unreadable; called again after a snapshot is installed
+            return; // SQL databases can't be listed; begin() runs again after a snapshot
         }
         swept = false;
         stored = state.position().appliedIndex();

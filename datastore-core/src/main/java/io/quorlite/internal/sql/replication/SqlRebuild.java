@@ -57,7 +57,7 @@ public final class SqlRebuild implements AutoCloseable {
     private volatile boolean closed;
     // this field and the next are used only by the running repair attempt
     private long handedOverNanos = System.nanoTime() - HANDOVER_NANOS;
-    private String obstacle = ""; // the last reason logged
+    private String obstacle = ""; // the last logged reason why a repair could not proceed
 
     /**
      * Creates the component that repairs SQL databases.
@@ -206,7 +206,7 @@ public final class SqlRebuild implements AutoCloseable {
         for (long id : needingSnapshot) {
             String part = Long.toHexString(id);
             if (!bundle.names().contains(part)) {
-                continue; // dropped meanwhile
+                continue; // the database was dropped meanwhile
             }
             Path staged = databases.stagingPath(id);
             try {

@@ -61,8 +61,7 @@ final class NamedDatabase implements SessionSource {
             Condition condition = switch (error.kind()) {
                 case MEMBERSHIP -> Condition.REFUSED;
                 case NO_SPACE -> Condition.NO_SPACE;
-                default ->
-                    Condition.UNREACHABLE; // even if the creation may still commit; a retry then finds the database
+                default -> Condition.UNREACHABLE; // the creation may still commit; a retry then finds the database
             };
             throw new SessionException(condition, String.valueOf(error.getMessage()));
         }

@@ -34,8 +34,8 @@ final class RoutingSession implements Session {
     private boolean wroteRemotely;
 
     /**
-     * Whether the last forwarded write appended to an upload. The upload must continue in that session, also if this
-     * member has since learned that it is the leader itself.
+     * Whether the last forwarded write appended a chunk to a database file that {@code sql import} is uploading. The
+     * upload must continue in the remote session, even if this member has since learned that it is itself the leader.
      */
     private boolean uploadingRemotely;
 
@@ -61,7 +61,7 @@ final class RoutingSession implements Session {
         if (open == null) {
             open = leaders.get();
             remote = open;
-            if (closed) { // closed concurrently
+            if (closed) { // another thread closed this session meanwhile
                 open.close();
             }
         }
@@ -151,7 +151,7 @@ final class RoutingSession implements Session {
     }
 
     private static Page mapCursors(Page page) {
-        return new Page(page.rows(), -page.cursor()); // the end marker, 0, is unchanged
+        return new Page(page.rows(), -page.cursor()); // cursor 0, meaning no more rows, stays 0
     }
 
     @Override
@@ -185,7 +185,8 @@ final class RoutingSession implements Session {
         } else {
             wroteRemotely = true;
             lastWriter = remote();
-            remote().begin(withReadYourWrites(transaction)); // a new leader may not have applied what was read here
+            remote().begin(withReadYourWrites(
+                    transaction)); // a new leader may lag behind what this session read locally
         }
     }
 

@@ -64,9 +64,9 @@ public final class LocalSession implements Session {
     private boolean partlyCommitted; // whether an earlier statement of the running request may have committed changes
     private long idleSinceNanos = System.nanoTime();
     private volatile boolean inTransaction;
-    private volatile boolean blocksWal; // whether the reads must be aborted at the next opportunity
-    private volatile boolean ended; // closed by the database
-    private volatile boolean closed; // closed by the client
+    private volatile boolean blocksWal; // whether this session's reads keep the WAL too large and must end
+    private volatile boolean ended; // whether the database has closed this session
+    private volatile boolean closed; // whether the client has closed this session
 
     private LocalSession(
             Function<ReadBarrier, TransactionRunner> sessions,
@@ -86,7 +86,10 @@ public final class LocalSession implements Session {
         session.onWalTooLarge(this::abortReads);
     }
 
-    /** Makes the running call, the next call or a background thread abort the session's reads. Does not block. */
+    /**
+     * Requests that the session's reads be aborted, because they keep the WAL too large. The running call, the next
+     * call or a background thread then aborts them. Does not block.
+     */
     private void abortReads() {
         blocksWal = true;
         session.cancel();

@@ -32,8 +32,8 @@ final class RequestSavepoint {
      */
     void end(boolean keep) throws SqlFailure {
         if (keep && !balanced) {
-            // A release would also remove the savepoints that the request has left open. If the request has released an
-            // earlier savepoint, this one is gone already.
+            // Do not release this savepoint: that would also remove the savepoints that the request has left open. And
+            // if the request has released an earlier savepoint, this savepoint no longer exists.
             return;
         }
         try {

@@ -63,7 +63,10 @@ final class SessionReads {
         abort = task;
     }
 
-    /** Returns how to run a statement. As in SQLite, {@code PRAGMA optimize} does nothing on a read-only connection. */
+    /**
+     * Returns the statement's role, which determines how the session runs it. As in SQLite, {@code PRAGMA optimize}
+     * does nothing on a read-only connection.
+     */
     static StatementTraits.Role roleOf(StatementTraits traits, boolean readOnly) {
         return readOnly && traits.isPragma("optimize") ? StatementTraits.Role.NOTHING : traits.role();
     }
@@ -167,7 +170,7 @@ final class SessionReads {
         return results;
     }
 
-    /** Describes a statement outside a transaction. */
+    /** Describes a statement's parameters and columns without running it, while no transaction is open. */
     Description describe(TransactionTranscript only, String sql) throws SqlFailure {
         ReadConnection<SqlReader> taken = borrow(only);
         try {
@@ -184,8 +187,7 @@ final class SessionReads {
     @Nullable List<SqlResult> queryAutoCommit(
             TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets, boolean readOnly)
             throws SqlFailure {
-        if (parameterSets.size()
-                != 1) { // wait first: a batch is recorded in the transcript, so it cannot be rerun after a stale read
+        if (parameterSets.size() != 1) { // await the barrier first: a recorded batch cannot be rerun if stale
             waits.run(barrier::await);
             return queryLatest(only, sql, parameterSets, readOnly);
         }

@@ -48,7 +48,7 @@ final class StatementTimeout implements AutoCloseable {
     private synchronized void check() {
         check = null;
         if (!limited) {
-            return; // the next call schedules a new check
+            return; // no timed call is running; the next one schedules a new check
         }
         long now = System.nanoTime();
         if (endNanos - now > 0) {

@@ -102,7 +102,10 @@ public final class TransactionRunner implements AutoCloseable {
         foreignKeysOff = without;
     }
 
-    /** Sets whether {@code DROP TABLE} is kept from deleting rows of other tables. Must not be called inside a transaction. */
+    /**
+     * Sets whether transactions are protected from losing rows of other tables to the {@code ON DELETE} actions that
+     * {@code DROP TABLE} runs. Must not be called inside a transaction.
+     */
     void setGuardDrops(boolean guard) {
         guardDrops = guard;
     }
@@ -333,7 +336,8 @@ public final class TransactionRunner implements AutoCloseable {
             return leader.execute(writing, sql, parameterSets);
         } catch (SqlFailure failure) {
             ScheduledTransaction writing = scheduled;
-            if (writing != null && leader.isOver(writing)) { // a constraint may have rolled it back
+            if (writing != null
+                    && leader.isOver(writing)) { // a constraint failure may have rolled back the transaction
                 sessionState = writing.sessionState();
                 clearTransaction();
             } else if (failure.endsTransaction()) {

@@ -13,13 +13,13 @@ import java.util.Set;
 public final class DatabaseForeignKeys {
     static final String PRAGMA = "quorlite_foreign_keys";
 
-    /** The name of the view that exists while the setting is off. */
+    /** The name of the view whose presence in the schema turns the database-wide foreign key setting off. */
     public static final String VIEW = ReservedNames.PREFIX + "_foreign_keys_off";
 
     /** The view's definition, as SQLite stores it. */
     static final String VIEW_SQL = "CREATE VIEW " + VIEW + " AS SELECT 1";
 
-    /** A query that returns 1 if the setting is on, and 0 if it is off. */
+    /** A query that returns 1 if the database-wide foreign key setting is on, and 0 if it is off. */
     public static final String IS_ON =
             "SELECT NOT EXISTS(SELECT 1 FROM main.sqlite_schema WHERE type = 'view' AND name = '" + VIEW + "')";
 
@@ -28,12 +28,19 @@ public final class DatabaseForeignKeys {
 
     private DatabaseForeignKeys() {}
 
-    /** Returns whether a pragma reads or assigns the setting. A connection with a setting of its own does not send {@code PRAGMA foreign_keys} to the database. */
+    /**
+     * Returns whether a pragma reads or assigns the database-wide foreign key setting. A {@code PRAGMA foreign_keys}
+     * without an argument counts as a read, because a connection that has its own setting never sends that pragma to
+     * the database.
+     */
     static boolean includes(Pragma pragma) {
         return pragma.name().equals(PRAGMA) || pragma.name().equals("foreign_keys") && pragma.argument() == null;
     }
 
-    /** Returns the traits of a pragma for which {@link #includes} is true. */
+    /**
+     * Returns the statement traits of a pragma that reads or assigns the database-wide foreign key setting; see
+     * {@link #includes}.
+     */
     static StatementTraits traits(Pragma pragma) throws SqlFailure {
         if (pragma.argument() == null) {
             return StatementTraits.of(Role.QUERY, IS_ON + " AS " + pragma.name());
@@ -45,7 +52,7 @@ public final class DatabaseForeignKeys {
         return StatementTraits.of(Role.WRITE, on ? TURN_ON : TURN_OFF, Set.of(Effect.CHANGES_SCHEMA));
     }
 
-    /** Returns whether a client's statement assigns the setting. */
+    /** Returns whether a client's statement assigns the database-wide foreign key setting. */
     public static boolean isAssignment(String sql) {
         Pragma pragma = Pragma.of(sql);
         return pragma != null && pragma.name().equals(PRAGMA) && pragma.argument() != null;
@@ -59,7 +66,10 @@ public final class DatabaseForeignKeys {
         return traits.sql().equals(TURN_ON);
     }
 
-    /** Returns the failure of an assignment in a cluster that may have members of release 0.3, which would ignore the setting as leaders. */
+    /**
+     * Returns the error for an attempt to change the database-wide foreign key setting before the upgrade to 0.4 is
+     * finalized. A leader that still runs release 0.3 would ignore the setting.
+     */
     public static SqlFailure notFinalized() {
         return SqlFailure.refused(
                 "PRAGMA " + PRAGMA + " cannot be set until the upgrade to 0.4 is finalized"

@@ -152,7 +152,8 @@ public final class ImportCheck {
         if (SqliteDatabase.queryLong(connection, IRREGULAR_OBJECTS) != 0) {
             throw rejected("its sqlite_schema table has rows that SQLite did not write");
         }
-        // An export or backup of a database whose foreign keys are off has the view that stores this setting.
+        // Allow one reserved name: the view that marks foreign keys as off, which an export or backup of such a
+        // database contains.
         String others = " FROM main.sqlite_schema WHERE (type, name, tbl_name, sql) IS NOT ('view', '"
                 + DatabaseForeignKeys.VIEW + "', '" + DatabaseForeignKeys.VIEW + "', '" + DatabaseForeignKeys.VIEW_SQL
                 + "')";

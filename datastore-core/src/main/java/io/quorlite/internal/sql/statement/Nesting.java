@@ -59,7 +59,7 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
         int operators; // the number of operators in the current comma-separated item
         int inner; // the depth of the deepest parentheses in the current item
         int deepest; // the greatest depth among the finished items
-        int shared; // depth that is added to every item, such as for a SELECT
+        int shared; // depth that all comma-separated items share, as for a SELECT
 
         Group(boolean substituted) {
             this.substituted = substituted;

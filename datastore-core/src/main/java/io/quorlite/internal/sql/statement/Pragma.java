@@ -169,7 +169,7 @@ record Pragma(String name, @Nullable String argument) {
         if (name >= tokens.size()) {
             return new Pragma("", null);
         }
-        int argument = name + 2; // after "=" or "("
+        int argument = name + 2; // the argument follows the name and a "=" or "("
         boolean signed = argument < tokens.size() && "+-".contains(tokens.get(argument));
         String sign = signed && tokens.get(argument).equals("-") ? "-" : "";
         int value = signed ? argument + 1 : argument;

@@ -134,7 +134,7 @@ final class PreparedStatements {
                 read(prepared, sink);
             }
         } catch (SQLException | RuntimeException e) {
-            prepared.statement.close(); // sqlite-jdbc has already closed it after most errors
+            prepared.statement.close(); // after most errors, sqlite-jdbc has already closed the statement
             throw e;
         }
         release(prepared);

@@ -68,7 +68,10 @@ public final class ReservedNames {
         return view == null ? sql : "SELECT * FROM " + view;
     }
 
-    /** Returns the number of objects with a reserved name in the main schema. A database that still has the file format of 0.2 has one. */
+    /**
+     * Returns the number of objects with a reserved name in the main schema. The count is 1 for a database that still
+     * has the file format of release 0.2.
+     */
     static long countInSchema(Connection connection) throws SQLException {
         String all = "SELECT count(*) FROM main.sqlite_schema";
         return SqliteDatabase.queryLong(connection, "SELECT (" + all + ") - (" + all + NOT_RESERVED + ")");

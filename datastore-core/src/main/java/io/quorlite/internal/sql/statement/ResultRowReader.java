@@ -38,7 +38,8 @@ final class ResultRowReader {
     private final SafeStmtPtr statement;
     private final int columns;
     private final LongConsumer charge;
-    private final SessionMemory.@Nullable Account account; // null if every value is measured before it is copied
+    private final SessionMemory.@Nullable Account
+            account; // null if each value's size must be charged before it is copied
 
     /**
      * Creates a reader for a running statement.

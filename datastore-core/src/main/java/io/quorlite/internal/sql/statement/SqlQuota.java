@@ -14,7 +14,7 @@ import java.util.Collection;
 public final class SqlQuota {
     private static final long TEMP_BYTES_MIN = 16 << 20;
 
-    /** The size that a WAL reaches between two checkpoints anyway, without any reader. */
+    /** The size that a WAL normally reaches between two checkpoints, even if no reader blocks them. */
     private static final long WAL_BYTES_TOLERATED = 16 << 20;
 
     /**

@@ -43,8 +43,9 @@ public final class SqlReaders implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
-     * The permits for the open transactions of all databases in this process, in addition to each database's {@link #MAX}
-     * readers. A reader takes up to 1 MiB of native memory and two file descriptors.
+     * Limits how many read connections open transactions may hold, across all databases in this process. These
+     * connections do not count against each database's limit of {@link #MAX}. A read connection takes up to 1 MiB of
+     * native memory and two file descriptors.
      */
     private static final Semaphore TRANSACTIONS = new Semaphore((int)
             Math.min(Math.min(1_000, Runtime.getRuntime().maxMemory() >> 19), ProcessUsage.descriptorsMax() / 16));
@@ -59,7 +60,8 @@ public final class SqlReaders implements AutoCloseable {
     private final ChangeCounter changes = new ChangeCounter();
     private final Semaphore free = new Semaphore(MAX, true);
     private final Semaphore large = new Semaphore(LARGE_MAX);
-    private final ArrayDeque<ReadConnection<SqlReader>> idle = new ArrayDeque<>(); // also guards the fields below
+    private final ArrayDeque<ReadConnection<SqlReader>> idle =
+            new ArrayDeque<>(); // idle connections; this deque's lock also guards the fields below
     private final Map<ReadConnection<SqlReader>, Loan> borrowed = new HashMap<>();
     private final Set<ReadConnection<SqlReader>> heldByTransactions = new HashSet<>();
     private boolean closed;
@@ -168,7 +170,7 @@ public final class SqlReaders implements AutoCloseable {
         ReadConnection<SqlReader> opened = null;
         gate.lock();
         try {
-            opened = LargeStack.call(database::openReader); // parses the schema
+            opened = LargeStack.call(database::openReader); // needs a large stack, because opening parses the schema
         } finally {
             gate.unlock();
             if (opened == null) {
@@ -226,7 +228,7 @@ public final class SqlReaders implements AutoCloseable {
                     && !endOutdatedRead(connection);
             if (!surplus) {
                 heldByTransactions.remove(connection);
-                idle.addFirst(connection); // LIFO, because its page cache is warm
+                idle.addFirst(connection); // reuse this connection first, because its page cache is warm
             }
         }
         try {
@@ -237,7 +239,7 @@ public final class SqlReaders implements AutoCloseable {
             if (surplus && ofTransaction) {
                 synchronized (idle) {
                     heldByTransactions.remove(
-                            connection); // only after closing the connection, because the pool's close() waits for it
+                            connection); // remove last: the pool's close() waits until this set is empty
                 }
             }
             (ofTransaction ? TRANSACTIONS : free).release();

@@ -167,7 +167,7 @@ public final class SqlWriter implements AutoCloseable {
         if (foreignKeysOff == foreignKeysOn) {
             execute(connection, "PRAGMA foreign_keys = " + (foreignKeysOff ? "OFF" : "ON"));
             foreignKeysOn = !foreignKeysOff;
-            classifier.schemaChanged(); // foreign key checks are compiled into the statements
+            classifier.schemaChanged(); // cached statements were compiled with the old foreign key setting
         }
         begin();
         var unused =
@@ -202,7 +202,7 @@ public final class SqlWriter implements AutoCloseable {
 
     /** Rolls back the open transaction, unless SQLite already has. */
     public void rollback() {
-        liftFileLimit(); // a replay must not fail on the size limit
+        liftFileLimit(); // replaying the rolled-back statements must not hit the size limit
         try {
             run("ROLLBACK", List.of(), RowSink.DISCARD);
         } catch (SQLException e) {
@@ -343,7 +343,7 @@ public final class SqlWriter implements AutoCloseable {
             try {
                 SchemaCheck.requireValidEdit(connection);
             } finally {
-                collations.afterStep(); // CHECK constraints may compare strings
+                collations.afterStep(); // the check runs CHECK constraints, which may call Java collations
             }
             if (schemaWasWritable && ReservedNames.countInSchema(connection) > reservedObjects) {
                 throw SchemaCheck.inconsistent(
@@ -359,7 +359,7 @@ public final class SqlWriter implements AutoCloseable {
     public void raiseSchemaVersion() throws SQLException {
         execute(connection, "PRAGMA main.schema_version = " + (int) (schemaVersion() + 1));
         schemaChanged();
-        var unused = hasDeferredKeys(); // makes SQLite reload the schema, which EXPLAIN alone would not
+        var unused = hasDeferredKeys(); // this query makes SQLite reload the schema; EXPLAIN would not
     }
 
     public long schemaVersion() throws SQLException {

@@ -76,7 +76,7 @@ public final class StackGuard {
      */
     public void refresh() throws SQLException {
         long found = readVersion.pointer.safeRunLong((db, pointer) -> {
-            int code = db.step(pointer); // does not parse the schema
+            int code = db.step(pointer); // reading the schema version does not parse the schema
             long value = code == Codes.SQLITE_ROW ? db.column_long(pointer, 0) : UNKNOWN;
             db.reset(pointer);
             if (code != Codes.SQLITE_ROW) {

@@ -34,7 +34,7 @@ final class StatementClassifier {
 
     private static final int VALUE_BYTES_MIN = 256 << 10;
 
-    private static final int ALTER_COLUMN_TOKENS_MAX = 9; // ALTER TABLE main.t ALTER COLUMN c TO
+    private static final int ALTER_COLUMN_TOKENS_MAX = 9; // the tokens in: ALTER TABLE main.t ALTER COLUMN c TO
 
     private static final int TEXTS_MAX = 256;
     private static final int TEXT_LENGTH_MAX = 16 << 10;
@@ -209,7 +209,8 @@ final class StatementClassifier {
     }
 
     private static StatementTraits writingPragma(String sql, Pragma pragma) throws SqlFailure {
-        // The version must not wrap around: connections recognize a changed schema by it, and 0 marks a new file.
+        // The schema version must not wrap around: connections use it to detect a schema change, and 0 marks a new
+        // file.
         if (pragma.name().equals("schema_version")
                 && !String.valueOf(pragma.argument()).matches("[0-9]{1,9}")) {
             throw SqlFailure.refused(
@@ -269,8 +270,7 @@ final class StatementClassifier {
         addIf(effects, Effect.WRITES_VIRTUAL_TABLE, WritingQueries.optimizesIndex(program));
         addIf(effects, Effect.EDITS_STATISTICS, writes && mayEditStatistics(sql, program));
         if (!writes && !effects.isEmpty()) {
-            if (!SqlText.namesOptimize(
-                    sql)) { // a follower would not see that the query writes, and would not forward it to the leader
+            if (!SqlText.namesOptimize(sql)) { // a follower would miss the write, and not forward it to the leader
                 throw SqlFailure.refused("the query writes to the database through a view that uses optimize() or"
                         + " pragma_optimize, which is not supported; run the view's SELECT directly");
             }

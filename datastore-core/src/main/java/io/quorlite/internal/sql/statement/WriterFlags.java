@@ -5,7 +5,10 @@ public final class WriterFlags {
     private volatile boolean discarding;
     private volatile boolean ending;
 
-    /** Sets whether the open SQLite transaction is about to be rolled back as a whole, so that its user can skip further work on it. */
+    /**
+     * Sets whether the open SQLite transaction is about to be rolled back as a whole, so that the thread that is
+     * running that transaction can skip further work on it.
+     */
     public void setDiscarding(boolean now) {
         discarding = now;
     }

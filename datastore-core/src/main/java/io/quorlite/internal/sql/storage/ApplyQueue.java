@@ -32,7 +32,7 @@ final class ApplyQueue implements AutoCloseable {
     private boolean shuttingDown;
     private @Nullable Thread thread; // the thread that runs the tasks
     private volatile boolean closed; // written under the lock
-    private long closedAt; // the value of the dispatched index at the time when the queue stopped
+    private long closedAt; // the last log index dispatched to this queue when it stopped
 
     /**
      * Creates an empty queue.

@@ -116,7 +116,7 @@ final class CommitGroupApplier {
             return; // a duplicate, a replayed entry, or a deposed leader's group
         }
         if (staged.wasDiskFull(last)) {
-            unapplied.discard(); // so that the database resumes from a snapshot
+            unapplied.discard(); // chunks were dropped, so the database must resume from a snapshot
             throw new ApplyPostponedException(true);
         }
         Chunks earlier = staged.before(last);

@@ -32,10 +32,11 @@ final class OnDemandDatabase {
 
     // guarded by this
     private volatile @Nullable OpenDatabase open; // volatile for the methods that must not wait for the lock
-    private CommitGroupPosition position = CommitGroupPosition.START; // a lower bound while the file is closed
+    private CommitGroupPosition position =
+            CommitGroupPosition.START; // only a lower bound of the applied position while the file is closed
     private final LeadingTerm leadingTerm = new LeadingTerm();
     private int uses;
-    private int persisting; // how many of the current uses are calls of persist()
+    private int persisting; // the number of persist() calls included in the uses counter
     private @Nullable CommitGroupPosition durable; // the last synced position; null if unknown
     private long usedNanos;
     private boolean detachedOpen;
@@ -204,7 +205,7 @@ final class OnDemandDatabase {
             if (detachedOpen) {
                 return false;
             }
-            persisted = open; // a closed file is already durable
+            persisted = open; // null if the file is closed, and thus already durable
             persisting += persisted == null ? 0 : 1;
             uses += persisted == null ? 0 : 1;
         }
@@ -219,7 +220,7 @@ final class OnDemandDatabase {
                 health.accept(e); // not rethrown: the caller would take it for corruption of the key-value database
             } finally {
                 synchronized (this) {
-                    uses--; // not release(), which would reset the idle timer
+                    uses--; // decrement directly: release() would reset the idle timer
                     persisting--;
                     notifyAll();
                 }

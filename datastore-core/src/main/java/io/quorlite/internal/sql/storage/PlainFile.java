@@ -17,7 +17,7 @@ final class PlainFile {
     /** Converts the file in place. */
     static void convert(Path copy) throws IOException {
         DatabaseHeader.removeStamp(copy);
-        try (Connection connection = DatabaseCopies.openDurably(copy); // leaves no -wal or -shm file
+        try (Connection connection = DatabaseCopies.openDurably(copy); // this connection leaves no -wal or -shm file
                 Statement statement = connection.createStatement()) {
             CommitGroupTable.drop(connection);
             statement.executeUpdate("PRAGMA incremental_vacuum");

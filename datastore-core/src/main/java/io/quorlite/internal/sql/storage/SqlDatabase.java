@@ -183,7 +183,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         if (file.loadPosition()) {
             long sequence = position().sequence();
             staged.ended(sequence);
-            staged.applied(sequence); // a snapshot may include groups whose chunks the previous instance has staged
+            staged.applied(sequence); // delete staged chunks of groups that a snapshot already includes
         }
     }
 
@@ -314,7 +314,10 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         applier.add(entry, bytes, index, term);
     }
 
-    /** Notes that the log has reached {@code term}. */
+    /**
+     * Notes that the Raft log has reached {@code term}, so that incomplete commit groups of earlier terms can be
+     * discarded.
+     */
     void termBegan(long term) {
         staged.termBegan(term);
     }

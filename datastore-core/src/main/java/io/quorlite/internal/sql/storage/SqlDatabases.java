@@ -113,7 +113,7 @@ public final class SqlDatabases implements AutoCloseable {
      * @return the index after which the log must be replayed for lagging databases; {@code index} if none is lagging
      */
     public long begin(Map<Long, Long> groupCounts, Set<Long> incomplete, long index) throws IOException {
-        directory.deleteCopies(); // left by a crash
+        directory.deleteCopies(); // delete temporary copies left by a crash
         reconcile(groupCounts.keySet(), index);
         long complete = index;
         for (Map.Entry<Long, SqlDatabase> each : databases.entrySet()) {
@@ -276,7 +276,7 @@ public final class SqlDatabases implements AutoCloseable {
     private void renewFrom(long id, @Nullable Path copy, long copyIndex) throws IOException {
         SqlDatabase old = databases.get(id);
         if (old == null || !old.needsSnapshot() && !old.isPaused()) {
-            return; // dropped meanwhile, or repaired by a full snapshot
+            return; // the database was dropped, or repaired by a full snapshot
         }
         requireBacklogComplete(old, copyIndex);
         old.closeForReplacement();
@@ -412,7 +412,8 @@ public final class SqlDatabases implements AutoCloseable {
      * applying, and returns early if the member is shutting down.
      */
     public void awaitDone(long index) {
-        long reached = Math.min(index, dispatched.get()); // Raft's internal entries are never dispatched here
+        long reached =
+                Math.min(index, dispatched.get()); // index may be a Raft-internal entry, which is never dispatched
         for (SqlDatabase database : databases.values()) {
             boolean done = false;
             while (!done && !closing) {

@@ -95,7 +95,7 @@ final class UnappliedCommitGroups implements AutoCloseable {
         }
     }
 
-    /** Returns the oldest commit group, or null if it was discarded. */
+    /** Returns the oldest buffered commit group. Returns null if the buffer is empty or has discarded its groups. */
     synchronized @Nullable Entry oldest() throws IOException {
         if (groups.isEmpty()) {
             load();

@@ -42,8 +42,8 @@ final class CommitDelay {
 
     private int expected; // the number of transactions that the open group waits for
     private long appliedNanos;
-    private long replicationNanos; // how long the previous group took from sealed to applied
-    private long activeNanos; // when a writer last ended a call, or the previous group was applied
+    private long replicationNanos; // time between sealing and applying the previous commit group
+    private long activeNanos; // when a writer's call last ended, or a commit group was last applied
     private boolean delayed; // whether the open or sealed group has been delayed
     private long sealedNanos;
 
@@ -62,19 +62,25 @@ final class CommitDelay {
         return expected > 1 ? Math.max(0, remaining) : 0;
     }
 
-    /** Returns whether a group with {@code size} finished transactions stays open, and records that it was delayed. */
+    /**
+     * Returns whether a commit group with {@code size} finished transactions stays open to wait for more writers. If
+     * so, marks the group as delayed.
+     */
     boolean holdsOpen(int size) {
         boolean holds = size < expected && remainingNanos() > 0;
         delayed |= holds;
         return holds;
     }
 
-    /** Records that a writer's call has ended, which shows that the expected writers are still active. */
+    /**
+     * Records that a writing client's call has ended. This shows that the clients for which the commit group stays open
+     * are still active.
+     */
     void callEnded() {
         activeNanos = nanoClock.getAsLong();
     }
 
-    /** Ends the delay of the open group. */
+    /** Stops holding the current commit group open for further writers. */
     void cancel() {
         expected = 0;
         delayed = false;

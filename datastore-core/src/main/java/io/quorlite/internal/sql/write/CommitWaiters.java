@@ -34,7 +34,7 @@ final class CommitWaiters {
     }
 
     /**
-     * Reports the group's outcome to its dependents.
+     * Reports the commit group's outcome to every transaction that depends on the group, and wakes their threads.
      *
      * @param failure the failure, or null if the group was committed
      */

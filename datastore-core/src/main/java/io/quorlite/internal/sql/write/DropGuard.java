@@ -43,7 +43,7 @@ final class DropGuard {
             + " legacy_alter_table=true in the JDBC URL or run PRAGMA legacy_alter_table=ON, so that other tables keep"
             + " their references";
 
-    private static final int TOKENS_MAX = 8; // ALTER TABLE main.t RENAME TO u
+    private static final int TOKENS_MAX = 8; // the number of tokens in "ALTER TABLE main.t RENAME TO u"
     private static final Set<String> HARMLESS_VERBS = Set.of("DROP", "RELEASE", "ROLLBACK");
 
     /**
@@ -114,7 +114,10 @@ final class DropGuard {
         return renamed.isEmpty() ? ADVICE : ADVICE + RENAME_ADVICE;
     }
 
-    /** Throws if a table still exists whose rows an earlier drop has affected. */
+    /**
+     * Throws if an earlier {@code DROP TABLE} of this transaction may have deleted or changed rows in another table
+     * that still exists.
+     */
     private void requireNoLostRows() throws SQLException, SqlFailure {
         for (Drop drop : drops) {
             if (exists(drop.schema, "table", drop.table)) {
@@ -182,7 +185,10 @@ final class DropGuard {
         return affected;
     }
 
-    /** Returns whether the schema has the table, or a trigger on the table, depending on {@code type}. */
+    /**
+     * Returns whether {@code table} exists (if {@code type} is "table") or has a trigger (if {@code type} is
+     * "trigger").
+     */
     private boolean exists(String schema, String type, String table) throws SQLException {
         String sql =
                 "SELECT 1 FROM " + schema + ".sqlite_schema WHERE type = ? AND tbl_name = ? COLLATE NOCASE LIMIT 1";

@@ -39,7 +39,10 @@ final class ForeignKeySwitch {
     private final OpenCommitGroup group;
     private final boolean followsDatabase;
 
-    /** The savepoint statements before the first write. */
+    /**
+     * The savepoint statements that ran before the transaction's first write. They run again if the transaction is
+     * restarted to turn foreign keys off.
+     */
     private final List<String> savepoints = new ArrayList<>();
 
     private boolean restartable = true;
@@ -72,7 +75,7 @@ final class ForeignKeySwitch {
     }
 
     /**
-     * Notes a statement that has run.
+     * Records a statement that has run, in case the transaction is later restarted to turn foreign keys off.
      *
      * @param changed whether the transaction now has changes, which a restart would lose
      */
@@ -83,12 +86,15 @@ final class ForeignKeySwitch {
         }
     }
 
-    /** Forgets the statements so far, because the transaction is about to be replayed. */
+    /** Clears the recorded savepoint statements, because the transaction is about to be replayed. */
     void reset() {
         savepoints.clear();
     }
 
-    /** Throws if the transaction leaves the setting on after it was off, and a foreign key does not hold. */
+    /**
+     * Throws if the transaction has switched the database's foreign key enforcement from off to on, and the data
+     * violates a foreign key.
+     */
     void requireValidKeys(StatementExecutor transaction) throws SQLException, SqlFailure {
         if (!wasOff || writer.isDatabaseForeignKeysOff()) {
             return;

@@ -19,8 +19,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of a database file: it opens a commit group in SQLite, captures the group's changes for the log, and ends the group when the log has decided. At most one
- * group exists at a time. Used by the holder of the write lock.
+ * The leader's side of a database file: it opens a commit group in SQLite, captures the group's changes for the log,
+ * and ends the group once its outcome in the Raft log is known. At most one group exists at a time. Used by the holder
+ * of the write lock.
  */
 final class GroupBuilder {
     private final Path file;
@@ -120,8 +121,8 @@ final class GroupBuilder {
             if (error.isMachineSpecific()) {
                 throw e;
             }
-            // Replicate an empty group. Its commit proves that this member was still the leader, and so that the error
-            // is not based on stale data.
+            // Replicate an empty group. Committing that group proves that this member was still the leader, so SQLite's
+            // error is not based on stale data.
             group.commitError = error;
             writer.rollback();
             writer.begin();

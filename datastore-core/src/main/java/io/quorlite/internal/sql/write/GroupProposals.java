@@ -28,7 +28,7 @@ final class GroupProposals {
 
     private @Nullable SealedGroup sealed;
     private boolean entryDue; // whether the sealed group's next log entry must be built now
-    private @Nullable SqlEntry built; // the entry that must be proposed now
+    private @Nullable SqlEntry built; // the sealed group's next log entry: built, but not yet proposed
     private boolean lastEntryProposed;
     private long proposedNanos;
     private @Nullable PageChunk
@@ -88,8 +88,7 @@ final class GroupProposals {
         sealed = replica.seal();
         entryDue = true;
         lastEntryProposed = false;
-        abandonmentDue =
-                true; // proposes the command to discard a failed group's chunks again, if that command was lost
+        abandonmentDue = true; // retry any lost command that discards a failed group's chunks
     }
 
     /**
@@ -99,7 +98,10 @@ final class GroupProposals {
         entryDue |= awaiting(committed) != null;
     }
 
-    /** Returns the work that is due, or null if there is none. */
+    /**
+     * Returns the next task to run outside the scheduler's lock (building or proposing a log entry), or null if there
+     * is none.
+     */
     @Nullable Effect takeEffect() {
         SealedGroup group = sealed;
         SqlEntry entry = built;
@@ -123,7 +125,7 @@ final class GroupProposals {
         abandonment = null;
         return () -> propose(chunk, proposalTerm, () -> {
             if (term == proposalTerm && abandonment == null) {
-                abandonment = chunk; // retried with the next group, or when this member resumes leading
+                abandonment = chunk; // propose it again with the next group, or when leading again
             }
         });
     }
@@ -140,7 +142,7 @@ final class GroupProposals {
         } catch (Exception | Error e) {
             return () -> {
                 use.end();
-                if (sealed == group) { // otherwise the leadership was lost, or another leader's group has won
+                if (sealed == group) { // false if leadership was lost or another leader committed first
                     buildFailed(e);
                 }
             };
@@ -152,7 +154,7 @@ final class GroupProposals {
             discard(SqliteError.of(sql).failure());
             return;
         }
-        abandon(); // its last entry was not proposed, so the group has certainly failed
+        abandon(); // the group cannot commit: its last log entry was never proposed
         abandonmentDue = true;
         failures.accept(
                 failure instanceof SQLException sql ? StorageException.of("committing a commit group", sql) : failure);
@@ -170,7 +172,7 @@ final class GroupProposals {
     }
 
     private void lose(SealedGroup group) {
-        if (sealed == group && use.isFree()) { // otherwise another leader's group has already replaced it
+        if (sealed == group && use.isFree()) { // false if another leader's commit group has replaced this one
             discard(SqlFailure.leaderChanged());
         }
     }
@@ -191,7 +193,7 @@ final class GroupProposals {
         forget();
     }
 
-    /** Forgets the sealed group because the log has decided it, or because the database is closing. */
+    /** Stops tracking the sealed commit group, because its outcome is known or the database is closing. */
     void forget() {
         sealed = null;
         built = null;
@@ -215,7 +217,7 @@ final class GroupProposals {
             if (sealed != null) {
                 discard(SqlFailure.leaderChanged()); // a group of an earlier term can no longer commit
             }
-            abandonment = null; // a new term discards the chunks
+            abandonment = null; // members discard a failed group's chunks anyway in a new term
         }
         abandonmentDue = true;
     }

@@ -165,7 +165,7 @@ public final class LeaderTransaction implements StatementExecutor {
     public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SqlFailure {
         if (rolledBack) {
-            throw SqlFailure.ended(); // its savepoint is gone, so a statement could not be rolled back
+            throw SqlFailure.ended(); // no savepoint is left, so a new statement could not be rolled back
         }
         List<String> substitutes = substitutes(traits);
         if (substitutes != null) {
@@ -231,8 +231,8 @@ public final class LeaderTransaction implements StatementExecutor {
         }
         rolledBack |= mode == Mode.VALIDATION || !transcript.isReplayable();
         group.rebuild();
-        // If the group is being discarded, the rebuild was skipped, and SQLite may have no open transaction. A
-        // cancellation keeps the caller from running a further statement.
+        // If the group is being discarded, the rebuild was skipped, and SQLite may have no open transaction. Report a
+        // cancellation in that case, so that the caller runs no further statement.
         return writer.isDiscarding() ? SqlFailure.cancelled() : failure;
     }
 
@@ -337,7 +337,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private SqlResult change(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
             throws SQLException, SqlFailure {
         if (traits.defersConstraints()) {
-            group.makeExclusive(); // a violation fails the commit of the whole group
+            group.makeExclusive(); // a violated deferred constraint would fail the whole group
         }
         StatementRecorder statements = recorder;
         SqlStatement replicated = statements == null
@@ -420,7 +420,7 @@ public final class LeaderTransaction implements StatementExecutor {
             writer.release();
         }
         if (traits.analyzes()) {
-            publishStatistics(); // now, so that a rollback also discards the statistics that this connection has loaded
+            publishStatistics(); // publish now, so that a rollback also unloads the new statistics
         }
         if (traits.changesSchema()
                 || traits.editsSchema()

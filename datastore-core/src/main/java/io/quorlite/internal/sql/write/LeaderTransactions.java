@@ -68,7 +68,10 @@ public final class LeaderTransactions {
         return scheduler.newTransaction(transcript, settings);
     }
 
-    /** Acquires the write lock now. Otherwise the first statement acquires it. */
+    /**
+     * Acquires the write lock for the transaction. Without this call, the transaction's first statement acquires the
+     * lock.
+     */
     public void begin(ScheduledTransaction scheduled) throws SqlFailure {
         calls.run(scheduled, Call.STATEMENT, null, transaction -> true);
     }
@@ -269,11 +272,14 @@ public final class LeaderTransactions {
                 && replica.hasSpaceToRebuild();
     }
 
-    /** Gives the write connection to the transaction's session, because the next statement leaves state in that connection. */
+    /**
+     * Reserves the write connection for the transaction's session alone, because the next statement creates connection
+     * state, such as a TEMP table or a changed setting.
+     */
     private void dedicateConnection(ScheduledTransaction scheduled) throws SqlFailure, SQLException {
         OpenCommitGroup group = scheduler.openGroup();
         if (scheduled.settings.connection().isOpen() || group.format() == GroupFormat.STATEMENTS) {
-            return; // in the STATEMENTS format, the statement is rejected when it runs
+            return; // statement replication rejects such a statement when it runs
         }
         group.makeExclusive();
         replica.connections().dedicate(scheduled.settings.connection());

@@ -25,8 +25,9 @@ public final class OpenCommitGroup {
     public static final long BYTES_MAX = 1 << 20;
 
     /**
-     * The number of transactions that end without changes after which a group admits no more. Such transactions add nothing to the group's size, but delay the commit of
-     * those that are already waiting in it.
+     * The limit on a commit group's transactions that end without changes. At this limit, the group admits no more
+     * transactions. Such transactions add nothing to the group's size, but delay the commit of those that are already
+     * waiting in it.
      */
     static final int EMPTY_TRANSACTIONS_MAX = 32;
 
@@ -151,7 +152,8 @@ public final class OpenCommitGroup {
         if (current != null || exclusive && !finished.isEmpty()) {
             throw new IllegalStateException("the commit group cannot accept another transaction");
         }
-        // The transactions with a DropGuard are those of connections that have no foreign key setting of their own.
+        // guardsDrops() is true if the connection has no foreign key setting of its own, so the database's setting
+        // applies.
         boolean enforces = !foreignKeysOff && !(transcript.guardsDrops() && writer.isDatabaseForeignKeysOff());
         if (enforces != enforcesForeignKeys) {
             if (!finished.isEmpty()) {
@@ -210,7 +212,7 @@ public final class OpenCommitGroup {
         }
         emptyTransactions += finished.isEmpty() ? 0 : 1;
         if (finished.isEmpty() && exclusive) {
-            restart(); // unlike a rollback to the savepoint, this takes no time for a large transaction
+            restart(); // instant even for a large transaction, unlike a savepoint rollback
         } else if (!undone.isRolledBack()) {
             writer.undo();
         }
@@ -257,7 +259,9 @@ public final class OpenCommitGroup {
         finished.clear();
         try {
             writer.limits()
-                    .setAccount(SessionMemory.unlimited()); // the results were charged to their own sessions before
+                    .setAccount(
+                            SessionMemory
+                                    .unlimited()); // the first run already charged each session for its result memory
             restart();
             for (LeaderTransaction transaction : before) {
                 transaction.restore();

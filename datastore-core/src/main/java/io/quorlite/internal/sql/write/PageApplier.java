@@ -44,7 +44,7 @@ final class PageApplier {
         if (!commit.converts() && (!committed.hasPageFormat() || commit.base() != position.hash())) {
             throw diverged(last);
         }
-        if (!isOwn) { // the leader checked its disk space while the statements ran
+        if (!isOwn) { // the member that built the group checked space as its statements ran
             // Each added page takes disk space twice: in the WAL and in the database file.
             if ((long) commit.pageCount() * pages.pageBytes() - committed.bytes() > space.freeBytes() / 2) {
                 throw new ApplyPostponedException(true);

@@ -11,9 +11,10 @@ import java.util.List;
  * Holds back a response until the data on which it is based is known to be committed and current. An application may
  * act on a response without committing: it may take a duplicate key to mean "already done".
  *
- * <p>Inside a transaction, the gate applies to rows, to a statement's error, and to an update count of zero. Such a
- * statement runs only first in a commit group, where it sees no uncommitted changes of others. Other update counts and
- * generated keys are provisional until the commit, so that transactions that only write can share a group. Thread-safe.
+ * <p>Inside a transaction, the gate applies to rows, to a statement's error, and to an update count of zero. Only the
+ * first transaction of a commit group may receive such a response, because that transaction sees no uncommitted changes
+ * of others. Other update counts and generated keys are provisional until the commit, so that transactions that only
+ * write can share a group. Thread-safe.
  */
 final class ResponseGate {
     private final WriteScheduler scheduler;
@@ -28,8 +29,9 @@ final class ResponseGate {
     }
 
     /**
-     * Returns an executor for a transaction that follows uncommitted ones in its commit group. Instead of a response that
-     * the gate applies to, the executor throws {@link SqlFailure#newGroup}. The transcript does not record that failure.
+     * Returns an executor for a transaction that follows uncommitted ones in its commit group. If a response could
+     * reveal uncommitted data (rows, a statement's error, or an update count of zero), the executor throws
+     * {@link SqlFailure#newGroup} instead. The transcript does not record that failure.
      */
     static StatementExecutor afterUncommitted(StatementExecutor executor) {
         return new StatementExecutor() {

@@ -65,7 +65,7 @@ public final class ScheduledTransaction {
         ABORTED
     }
 
-    /** The status of the data on which the results so far are based. */
+    /** Whether the data that the transaction has read so far is known to be committed and current. */
     private enum Basis {
         /** The data is committed, but another leader may have changed it before the transaction began. */
         COMMITTED,
@@ -90,7 +90,7 @@ public final class ScheduledTransaction {
     private @Nullable SqlFailure failure; // the reason for ABORTED, or the outcome in SETTLED
     private long baseSequence = NO_SEQUENCE; // the last applied commit group at the end of the latest call
 
-    // owned by the user of the write connection:
+    // The following fields belong to the thread that is using the write connection.
     private @Nullable LeaderTransaction execution;
     private boolean hasRun; // whether the transaction has ever been in a commit group
     private boolean finished;
@@ -139,7 +139,7 @@ public final class ScheduledTransaction {
     void beginCall(Call kind) {
         call = kind;
         if (kind == Call.COMMIT && basis == Basis.CONFIRMED) {
-            basis = Basis.COMMITTED; // a successful commit also shows that no other leader has written meanwhile
+            basis = Basis.COMMITTED; // the commit must confirm again that no other leader has written
         }
     }
 
@@ -177,11 +177,14 @@ public final class ScheduledTransaction {
     void ranOn(long sequence) {
         baseSequence = sequence;
         if (basis == Basis.LOST && (execution != null || finished)) {
-            basis = Basis.COMMITTED; // the replay gave the same results without the lost changes
+            basis = Basis.COMMITTED; // the replay gave the same results without the failed group's changes
         }
     }
 
-    /** Returns whether the results may be stale, given the last commit group that another leader built. */
+    /**
+     * Returns whether this transaction's results may be stale, because another leader's latest commit group,
+     * {@code foreignSequence}, was applied after the transaction's latest call.
+     */
     boolean hasMissed(long foreignSequence) {
         return foreignSequence > baseSequence;
     }
@@ -222,7 +225,7 @@ public final class ScheduledTransaction {
     }
 
     /**
-     * Records, on the write connection, that the transaction's last call has succeeded.
+     * Records that the transaction's last call has succeeded. Called by the thread that is using the write connection.
      *
      * @param changed whether the transaction has left changes in the open commit group
      */
@@ -236,7 +239,10 @@ public final class ScheduledTransaction {
         return finished;
     }
 
-    /** Ends the transaction for its client. The transaction is settled at once, unless it depends on a commit group. */
+    /**
+     * Ends the transaction for its client. The transaction's outcome is final (SETTLED) at once, unless it depends on a
+     * commit group whose outcome is not known yet.
+     */
     void end() {
         requireOpen();
         state = basis == Basis.UNDECIDED ? State.ENDED : State.SETTLED;

@@ -88,7 +88,10 @@ final class SealedGroup {
                 : null;
     }
 
-    /** Returns whether SQLite may have committed the group. Its connection then has state that the database lacks until the group is applied. */
+    /**
+     * Returns whether SQLite may have committed the group. If so, the write connection has seen changes that are not in
+     * the database until the group is applied.
+     */
     boolean isCommittedInSqlite() {
         return capture != null;
     }

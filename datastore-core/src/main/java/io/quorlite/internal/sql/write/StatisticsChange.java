@@ -21,7 +21,10 @@ final class StatisticsChange {
     private final SqlWriter writer;
     private final long hashBefore;
 
-    /** Notes the statistics before the transaction's first statement that may change them. */
+    /**
+     * Records a hash of the query planner's statistics. Called before the transaction's first statement that may change
+     * them.
+     */
     StatisticsChange(SqlWriter writer) throws SQLException {
         this.writer = writer;
         this.hashBefore = hash();

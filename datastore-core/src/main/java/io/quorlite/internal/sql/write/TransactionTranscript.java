@@ -191,7 +191,8 @@ public final class TransactionTranscript {
                 switch (failure.kind()) {
                     case STATEMENT -> {
                         if (new SqliteError(failure.code(), "")
-                                .isLimitOrMachineSpecific()) { // the original run did not fail like this
+                                .isLimitOrMachineSpecific()) { // such an error did not occur in the statement's first
+                            // run
                             throw SqlFailure.conflict("cannot replay the transaction: " + failure.getMessage());
                         }
                     }
@@ -199,7 +200,8 @@ public final class TransactionTranscript {
                         throw failure.code() == 0
                                 ? changed()
                                 : SqlFailure.conflict("cannot replay the transaction: "
-                                        // a conflict, because the statement did not fail like this the first time
+                                        // report a conflict, because this error did not occur in the statement's first
+                                        // run
                                         + failure.getMessage());
                     default -> throw failure;
                 }

@@ -275,7 +275,10 @@ public final class WritableReplica implements AutoCloseable {
         return builder.seal();
     }
 
-    /** Returns whether a commit group was built on this database's current state, and so takes effect. */
+    /**
+     * Returns whether the commit group that ends with the log entry {@code last} is next in sequence. Only such a group
+     * was built on this database's current state, and takes effect.
+     */
     boolean follows(SqlEntry last) {
         return last.sequence() == position().sequence() + 1;
     }

@@ -164,7 +164,7 @@ final class WriteCalls {
             }
         }
         if (scheduled.settings.connection().isOpen()) {
-            transcript.forgoReplay(); // a rollback does not restore settings
+            transcript.forgoReplay(); // no replay: a rollback does not undo changed connection settings
         }
         scheduled.joinGroup(transaction);
         return transaction;

@@ -77,13 +77,14 @@ final class WriteConnections {
     /**
      * Ends the commit group's use of its connection. Closes a dedicated connection that its session no longer needs.
      *
-     * @param lost whether SQLite has committed changes, possibly to TEMP tables, that the Raft log will not
+     * @param lost whether SQLite has committed changes locally, possibly to TEMP tables, that will never be committed
+     *     in the Raft log
      */
     void deactivate(boolean lost) throws SQLException {
         SqlWriter used = active;
         if (used == shared) {
             if (lost) {
-                used.resetSchema(); // a different schema may reach the same version number
+                used.resetSchema(); // a later schema may reuse the discarded schema's version number
             }
             return;
         }
@@ -107,7 +108,7 @@ final class WriteConnections {
         }
     }
 
-    /** Takes all dedicated connections from their sessions. */
+    /** Marks every session's dedicated write connection as lost, and closes it now or after its commit group. */
     synchronized void loseAll() throws SQLException {
         for (DedicatedConnection session : List.copyOf(dedicated)) {
             session.lost = true;

@@ -37,7 +37,7 @@ final class WriteQueue {
     /** How long finished transactions wait for an idle client, unless replaying its transaction would take longer. */
     static final long GROUP_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** The next thing to do. */
+    /** The next action on the write lock or on the open commit group. */
     enum Step {
         /** Nothing is due. */
         WAIT,
@@ -45,7 +45,7 @@ final class WriteQueue {
         GRANT,
         /** Roll back the transaction that holds the write lock, but let it keep the lock. */
         EVICT,
-        /** Roll the holder back, and take the lock from it. */
+        /** Roll back the transaction that holds the write lock, and release its lock. */
         PREEMPT,
         /** Close the open commit group, and propose it. */
         SEAL,
@@ -60,8 +60,8 @@ final class WriteQueue {
     private @Nullable ScheduledTransaction holder;
     private long grantedNanos; // when the lock last changed hands
     private boolean holderCalling; // whether the holder's client is in a call
-    private long callNanos; // when the holder's running call began, or its latest call ended
-    private long replayNanos; // how long the holder's calls in this commit group took
+    private long callNanos; // when the lock holder's current call began, or its latest call ended
+    private long replayNanos; // replay cost: total time of the lock holder's calls in this group
 
     private boolean groupWaiting; // whether the open commit group has a finished transaction
     private long groupDueNanos;
@@ -136,7 +136,10 @@ final class WriteQueue {
         return Math.min(nowNanos - sinceNanos, nowNanos - grantedNanos) >= LOCK_TIMEOUT_NANOS;
     }
 
-    /** Returns the transaction to which {@link Step#GRANT} refers. */
+    /**
+     * Returns the transaction that may use the write connection on {@link Step#GRANT}: the holder of the write lock, or
+     * else the first queued transaction; null if there is none.
+     */
     @Nullable ScheduledTransaction grantee() {
         return holder != null ? holder : waiting.peek();
     }
@@ -150,7 +153,7 @@ final class WriteQueue {
         return Collections.unmodifiableCollection(waiting);
     }
 
-    /** Returns whether the holder's client is in a call. */
+    /** Returns whether the transaction that holds the write lock has a client call in progress. */
     boolean isHolderCalling() {
         return holder != null && holderCalling;
     }
@@ -164,7 +167,10 @@ final class WriteQueue {
         }
     }
 
-    /** Records that a call has stopped waiting for the write connection. A holder keeps the lock. */
+    /**
+     * Records that a call has stopped waiting for the write connection. If the call's transaction holds the write lock,
+     * it keeps the lock.
+     */
     void withdraw(ScheduledTransaction transaction) {
         if (holder == transaction) {
             holderCalling = false;
@@ -213,7 +219,10 @@ final class WriteQueue {
         }
     }
 
-    /** Makes the open commit group overdue, if it has a finished transaction. */
+    /**
+     * Ends the open commit group's wait for more transactions, so that the group is due to be sealed if it has a
+     * finished transaction.
+     */
     void expireGroup() {
         groupDueNanos = nanoClock.getAsLong();
         delay.cancel();

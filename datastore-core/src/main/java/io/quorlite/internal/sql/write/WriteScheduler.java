@@ -53,7 +53,10 @@ public final class WriteScheduler {
         this.state = new WriteState(replica, log, failures, nanoClock, lock, this::update);
     }
 
-    /** Runs a change under the lock, and then all effects that become due. */
+    /**
+     * Runs a state change under the scheduler's lock. Then runs, without the lock, all blocking work ({@code Effect}s)
+     * that results from the change.
+     */
     private void update(Runnable change) {
         for (Runnable next = change; ; ) {
             Effect effect;
@@ -215,7 +218,7 @@ public final class WriteScheduler {
             update(() -> state.stopAwaitingOutcome(scheduled));
             throw SqlFailure.unknown();
         }
-        SqlFailure failure = scheduled.failure(); // final by now, so it can be read without the lock
+        SqlFailure failure = scheduled.failure(); // the outcome no longer changes, so reading it needs no lock
         if (failure != null) {
             throw failure;
         }
@@ -292,7 +295,7 @@ public final class WriteScheduler {
 
     /** Checkpoints the WAL, unless a commit group is open. Must be called by the thread that applies the log. */
     public void checkpointIfIdle() {
-        if (locked(state::beginCheckpoint)) { // otherwise the group's commit or the next call checkpoints
+        if (locked(state::beginCheckpoint)) { // if busy, checkpoint at the group's commit or this method's next call
             useConnection(replica::checkpoint);
         }
     }

@@ -56,7 +56,10 @@ final class WriteState {
         this.proposals = new GroupProposals(replica, log, use, waiters, nanoClock, updates, this::breakDown);
     }
 
-    /** Carries out the queue's next step, and returns the work that is due; null if there is none. */
+    /**
+     * Performs the next action that the write queue chooses. Returns the next task to run outside the scheduler's lock,
+     * such as a rollback or a proposal; null if there is none.
+     */
     @Nullable Effect nextEffect() {
         Throwable cause = unreported;
         Effect effect = use.takeRollback();
@@ -273,7 +276,7 @@ final class WriteState {
     /** Forgets an ended transaction whose client no longer waits for the outcome. */
     void stopAwaitingOutcome(ScheduledTransaction scheduled) {
         waiters.remove(scheduled);
-        queue.expireGroup(); // no thread may be left to seal the group
+        queue.expireGroup(); // seal soon: there may be no other waiting thread to do it later
     }
 
     void chunkCommitted(PageChunk chunk) {
@@ -289,7 +292,7 @@ final class WriteState {
 
     void retire() {
         stop(SqlFailure.databaseClosed());
-        proposals.forget(); // ignore a later report that the group is lost
+        proposals.forget(); // ignore any later report that the group's proposal failed
         waiters.settle(SqlFailure.unknown());
         proposals.scheduleAbandonment();
     }
@@ -362,7 +365,7 @@ final class WriteState {
             use.begin(null);
             return own;
         }
-        // Fail the clients now: their group cannot commit, even if applying the winner fails.
+        // Fail the clients now: their group cannot commit, even if applying the other leader's group fails.
         failOpenGroup(SqlFailure.conflict(
                 "the leader changed, and another leader's transaction committed first; retry the transaction"));
         lastForeignSequence = last.sequence();
@@ -383,7 +386,7 @@ final class WriteState {
             waiters.settle(null);
         } else if (size == 1) {
             waiters.settle(commitError.failure());
-        } else { // the transaction at fault is unknown
+        } else { // any of the group's transactions may have caused the error
             waiters.settle(SqlFailure.conflict("the transaction's commit group (batch of transactions) could not"
                     + " commit (" + commitError.message() + "); retry it"));
         }

@@ -20,7 +20,7 @@ final class WriterUse {
     private final WritableReplica replica;
     private final Consumer<Throwable> failures;
     private final Condition ended;
-    private @Nullable ScheduledTransaction client; // null if unused or used internally
+    private @Nullable ScheduledTransaction client; // the connection's user; null if it is free or doing internal work
     private boolean inUse;
     private boolean wantedByLog;
     private @Nullable Rollback dueRollback;
@@ -67,7 +67,10 @@ final class WriterUse {
         void run() throws SQLException;
     }
 
-    /** Takes the connection for a rollback, which {@link #takeRollback} then returns. */
+    /**
+     * Reserves the write connection and schedules {@code rollback}. The next call of {@link #takeRollback} returns the
+     * task that runs it.
+     */
     void scheduleRollback(Rollback rollback) {
         begin(null);
         dueRollback = rollback;

@@ -347,8 +347,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns whether {@code peers} are the stored initial members after {@link StoppedDirectory#move}. Their IDs then no
-     * longer follow from their addresses.
+     * Returns whether {@code peers} are the stored initial members after {@link StoppedDirectory#move}. After such an
+     * address change, the members' IDs can no longer be derived from their addresses.
      */
     private static boolean hasMovedTo(MemberIdentity stored, List<Member> peers) {
         return peers.size() > 1

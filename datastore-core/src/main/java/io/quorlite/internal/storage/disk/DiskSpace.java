@@ -52,7 +52,7 @@ public final class DiskSpace {
     private volatile SpaceLimits limits;
     private volatile DiskStatus status;
     private volatile long reservedBytes;
-    private volatile long rejectedWriteBytes; // bytes needed by a rejected write; 0 once they are free
+    private volatile long rejectedWriteBytes; // disk space that a rejected write needs; 0 once that much is free
     // whether a failure to resize the reserve file was logged; maintenance thread only
     private boolean reserveFailureLogged;
     private volatile int polls;
@@ -122,11 +122,12 @@ public final class DiskSpace {
         if (!now.isFull() && hasSpaceFor(growth)) {
             return null;
         }
-        poll(); // poll again, because writes that have completed are otherwise only estimated
+        poll(); // measure again: the space used since the last poll is an estimate
         if (!status.isFull() && hasSpaceFor(growth)) {
             return null;
         }
-        // Cap the space waited for, so that a write that will never fit does not keep the disk in state FULL forever.
+        // The disk stays in state FULL until rejectedWriteBytes are free. Cap that value, so that a write that will
+        // never fit does not keep the disk FULL forever.
         rejectedWriteBytes = Math.max(rejectedWriteBytes, Math.min(WRITE_AMPLIFICATION * growth, limits.growthBytes()));
         return "the disk is nearly full; the remaining " + formatBytes(now.freeBytes()) + " is reserved for deletions";
     }
@@ -197,7 +198,8 @@ public final class DiskSpace {
             if (status.room() != before.room()) {
                 logLevelChange(before.room(), status);
             }
-            // before notifying the listener, whose switch to a space-saving mode initially needs some space
+            // Adjust the reserve file before notifying the listener, whose switch to a space-saving mode initially
+            // needs some disk space.
             maintainReserve(free);
             if (status.isFull() != before.isFull()) {
                 onMaintenance(this::notifyListener);

@@ -118,7 +118,7 @@ public final class Checkpointer implements AutoCloseable {
 
     // used only by the writer thread
     private long bytesSincePassive;
-    private long bytesSynced; // the synced part of bytesSincePassive
+    private long bytesSynced; // bytes written since the last passive checkpoint and already synced
     private long batchesSincePassive;
     private long entriesSincePassive;
     private long waitAtBytes = WAL_BYTES_LIMIT;
@@ -170,15 +170,16 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * Completes a checkpoint and then pins the database file. The order matters: a reader that began earlier would let
-     * the rest of the checkpoint change the file. Only the writer thread may call this, between batches.
+     * Completes a checkpoint and then pins the database file: opens a read transaction that keeps the file from
+     * changing. The order matters: if that transaction began first, the rest of the checkpoint could still change the
+     * file. Only the writer thread may call this, between batches.
      *
      * @return null if an older reader or a full disk prevented the checkpoint
      * @throws IOException if the pin cannot be opened, which does not harm the database
      */
     public @Nullable PinnedFile pin() throws IOException {
         boolean oversized = database.walBytes()
-                > WAL_BYTES_LIMIT; // if so, truncate the WAL, because PinnedFile measures it by its file size
+                > WAL_BYTES_LIMIT; // truncate an oversized WAL: PinnedFile checks the WAL file's size
         running.lock();
         if (!restart(RESTART_WAIT_MILLIS_AT_LIMIT, oversized)) {
             return null;
@@ -222,7 +223,7 @@ public final class Checkpointer implements AutoCloseable {
         bytesSincePassive += bytes;
         batchesSincePassive += batches;
         entriesSincePassive += entries;
-        boolean held = database.isPinned() || backlog; // a reset would fail or take long, while writes wait
+        boolean held = database.isPinned() || backlog; // if held, a WAL reset would fail or block writes for long
         if (restartDue && !held && running.tryLock()) { // if persist() holds the lock, the reset is tried later
             restartDue = false;
             long from = restartFromBytes;
@@ -316,7 +317,7 @@ public final class Checkpointer implements AutoCloseable {
         checkpointDue = false;
         boolean catchingUp = backlog;
         if (!catchingUp && database.isPinned()) {
-            database.syncWal(); // a checkpoint would sort the whole WAL and copy nothing
+            database.syncWal(); // while pinned, a checkpoint would sort the WAL but copy nothing
             return;
         }
         long frames = checkpoint();

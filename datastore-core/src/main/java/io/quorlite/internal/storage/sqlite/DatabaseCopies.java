@@ -121,7 +121,7 @@ public final class DatabaseCopies {
         if (head.length < HEAD_BYTES
                 || numbers.getInt(PAGES_AT) == 0
                 || numbers.getInt(CHANGES_AT) != numbers.getInt(COUNTED_AT)) {
-            return Files.size(copy); // SQLite also uses the file size in this case
+            return Files.size(copy); // no valid page count in the header; use the file size, as SQLite does
         }
         int pageBytes = numbers.getShort(PAGE_BYTES_AT) & 0xffff;
         return (pageBytes == 1 ? 1L << 16 : pageBytes) * (numbers.getInt(PAGES_AT) & 0xffffffffL);
@@ -305,7 +305,8 @@ public final class DatabaseCopies {
                     connection,
                     "SELECT coalesce(max(rootpage), 0) FROM sqlite_schema WHERE name = '" + largeTable + "'");
             TreeReadAhead ahead = new TreeReadAhead(file, (int) DatabasePages.bytes(connection), root);
-            // While SQLite checks a B-tree, each page counts as one instruction.
+            // During a B-tree check, SQLite's progress handler counts each page as one instruction, so this callback
+            // runs every STEP_INSTRUCTIONS pages.
             Steps steps = new Steps(() -> {
                 throttle.step();
                 var unused = ahead.advance(STEP_INSTRUCTIONS);

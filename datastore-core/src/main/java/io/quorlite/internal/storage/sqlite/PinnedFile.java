@@ -32,7 +32,7 @@ public final class PinnedFile implements AutoCloseable {
     private final Consumer<PinnedFile> released;
     private boolean closed; // guarded by this
 
-    /** A query on the pinned state. */
+    /** A query on the database snapshot that the pinned file contains. */
     public interface Query<T> {
         T run(Connection connection) throws SQLException;
     }
@@ -62,7 +62,7 @@ public final class PinnedFile implements AutoCloseable {
         return length;
     }
 
-    /** Runs {@code query} on the state that the file contains. */
+    /** Runs {@code query} on the database as it was when the file was pinned. */
     public synchronized <T> T query(Query<T> query) throws IOException {
         requirePinned();
         try {

@@ -47,7 +47,10 @@ final class TreeReadAhead {
         pending.push(new Page(root, height));
     }
 
-    /** Reads the next {@code count} pages in the check's order, and returns the numbers of the leaves among them. */
+    /**
+     * Reads the next {@code count} pages that {@code PRAGMA quick_check} will visit, and returns the page numbers of
+     * the leaves among them.
+     */
     long[] advance(int count) throws IOException {
         long[] leaves = new long[pending.isEmpty() ? 0 : count];
         int found = 0;

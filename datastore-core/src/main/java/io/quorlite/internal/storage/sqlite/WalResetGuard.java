@@ -15,7 +15,7 @@ final class WalResetGuard {
 
     private final boolean affected;
     private final AtomicInteger commitsNeeded =
-            new AtomicInteger(COMMITS_NEEDED); // opening the database checkpoints it
+            new AtomicInteger(COMMITS_NEEDED); // opening the database runs a checkpoint, so wait for commits first
 
     /** @param version SQLite's version, such as {@code 3.50.3} */
     WalResetGuard(String version) {

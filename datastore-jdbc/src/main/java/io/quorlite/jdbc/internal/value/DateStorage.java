@@ -25,7 +25,7 @@ public record DateStorage(DateClass dateClass, boolean seconds, String pattern) 
         TEXT
     }
 
-    /** Converts a date to the value to store. Only text depends on {@code zone}. */
+    /** Converts a date to the value to store. The time zone {@code zone} matters only if dates are stored as text. */
     Object store(Date date, TimeZone zone) {
         return switch (dateClass) {
             case INTEGER -> Long.valueOf(seconds ? date.getTime() / 1000 : date.getTime());

@@ -28,7 +28,7 @@ public record DriverPragma(Setting setting, @Nullable Boolean wanted) {
         QUERY_ONLY
     }
 
-    private static final int TOKENS_MAX = 7; // PRAGMA main.foreign_keys = +1
+    private static final int TOKENS_MAX = 7; // the longest form is PRAGMA main.foreign_keys = +1
     private static final Set<String> ON = Set.of("on", "yes", "true");
 
     /** Returns whether the driver handles any of the statements. */
@@ -48,7 +48,7 @@ public record DriverPragma(Setting setting, @Nullable Boolean wanted) {
         }
         List<String> tokens = SqlTokens.first(text.sql(), TOKENS_MAX);
         int name = tokens.size() > 2 && tokens.get(2).equals(".") ? 3 : 1;
-        int value = name + 2; // after "=" or "("
+        int value = name + 2; // the index of the value's token, which follows "=" or "("
         if (value < tokens.size() && tokens.get(value).equals("+")) {
             value++;
         }

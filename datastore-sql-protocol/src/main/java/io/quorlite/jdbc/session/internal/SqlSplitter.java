@@ -12,7 +12,10 @@ public final class SqlSplitter {
     private static final Set<String> VERBS_AFTER_WITH =
             Set.of("SELECT", "VALUES", "INSERT", "REPLACE", "UPDATE", "DELETE");
 
-    /** The keywords that prevent {@code EXPLAIN … CREATE TRIGGER} from being recognized if they precede {@code CREATE}. */
+    /**
+     * The keywords that make a statement an ordinary one if they follow {@code EXPLAIN} before any {@code CREATE}. The
+     * splitter then no longer checks that statement for {@code CREATE TRIGGER}.
+     */
     private static final Set<String> NOT_AFTER_EXPLAIN = Set.of("EXPLAIN", "TEMP", "TEMPORARY", "TRIGGER", "END");
 
     /** The position in a statement. A trigger's body contains semicolons, so a trigger ends only at {@code ; END ;}. */
@@ -43,7 +46,7 @@ public final class SqlSplitter {
     }
 
     private final Consumer<SqlText> found;
-    private final StringBuilder earlier = new StringBuilder(); // the part of the statement in earlier lines
+    private final StringBuilder earlier = new StringBuilder(); // the current statement's text from earlier input lines
     private State state = State.START;
     private String awaited = ""; // the delimiter that closes the open quote or block comment
     private int length; // the length of the current statement, up to the end of its last token

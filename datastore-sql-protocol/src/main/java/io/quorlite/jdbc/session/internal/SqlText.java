@@ -62,7 +62,10 @@ public record SqlText(String sql, String verb, boolean returning) {
         return false;
     }
 
-    /** Searches for the rare letter z first, because this runs for every query on a follower. */
+    /**
+     * Returns whether {@code sql} contains "optimize" in any case. For speed, it searches for the rare letter z first,
+     * because a follower calls this method for every query.
+     */
     private static boolean containsOptimize(String sql) {
         int offset = OPTIMIZE.indexOf('z');
         for (int i = offset; i < sql.length(); i++) {

@@ -40,7 +40,9 @@ public enum CallRules {
             entry("etcdserverpb.KV/Compact", ROOT),
             entry("etcdserverpb.Watch/Watch", WATCH),
             entry("etcdserverpb.Lease/LeaseGrant", USERS),
-            entry("etcdserverpb.Lease/LeaseRevoke", BY_REQUEST), // depends on the lease's keys, as do the next three
+            entry(
+                    "etcdserverpb.Lease/LeaseRevoke",
+                    BY_REQUEST), // this and the next three RPCs need permission for the lease's keys
             entry("etcdserverpb.Lease/LeaseKeepAlive", BY_REQUEST),
             entry("etcdserverpb.Lease/LeaseTimeToLive", BY_REQUEST),
             entry("etcdserverpb.Lease/LeaseLeases", BY_REQUEST),

@@ -76,7 +76,7 @@ public final class PasswordLogin {
         if (!(Futures.unwrap(failure) instanceof AuthException unknown) || unknown.kind() != Kind.AUTH_FAILED) {
             return CompletableFuture.failedFuture(failure);
         }
-        // log now, so that the queued bcrypt check does not retain a possibly long user name
+        // log the failed login now, so that the queued bcrypt check does not keep a possibly long user name in memory
         AuthException failed = failed(user);
         return passwords.checkAgainstDummy(password, call).thenCompose(no -> CompletableFuture.failedFuture(failed));
     }

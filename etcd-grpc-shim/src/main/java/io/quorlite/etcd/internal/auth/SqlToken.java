@@ -10,7 +10,7 @@ public record SqlToken(
         String hash, String database, boolean writable, String description, long createdMillis, long expiresMillis) {
     static final int ID_LENGTH = 12;
 
-    /** Returns the public name of the token. */
+    /** Returns the token's id, which is the start of its hash and is not secret. */
     public String id() {
         return hash.substring(0, ID_LENGTH);
     }

@@ -222,8 +222,8 @@ public final class ProtoMapper {
     }
 
     private static long number(io.quorlite.etcd.proto.rpc.Compare compare, Compare.Target target) {
-        // If the request sets the oneof field of another target, the getter returns 0, which is also the value that
-        // etcd compares with.
+        // A Compare holds its operand in a protobuf oneof. If the client set a field that does not match the compare's
+        // target, the getter returns 0. etcd also compares with 0 in that case.
         return switch (target) {
             case VERSION -> compare.getVersion();
             case CREATE_REVISION -> compare.getCreateRevision();

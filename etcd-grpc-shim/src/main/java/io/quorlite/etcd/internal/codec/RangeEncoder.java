@@ -43,7 +43,7 @@ public final class RangeEncoder implements RangeSink<EncodedReply> {
     private final List<byte[]> chunks = new ArrayList<>(1);
     private byte[] chunk = {};
     private int at;
-    private long filled; // bytes in the chunks before this one
+    private long filled; // total bytes in the output buffers before the current one
 
     /**
      * Creates an encoder for one range response.

@@ -76,7 +76,8 @@ public final class StatusMapper {
                     .withDescription(large.getMessage());
         }
         if (cause instanceof DatastoreException limited && limited.isPrefixQuota()) {
-            // kube-apiserver shows the message to its user. etcd's message would say that the whole store is full.
+            // Keep the prefix quota's own message, because kube-apiserver shows it to the user. etcd's quota message
+            // would say that the whole store is full.
             return Status.RESOURCE_EXHAUSTED.withDescription(limited.getMessage());
         }
         if (cause instanceof DatastoreException refused) {

@@ -267,7 +267,7 @@ public final class EtcdMetrics {
     }
 
     private static String[] labels(CallCounts.Method method, String... more) {
-        String[] labels = { // in etcd's order, for scripts that search the text
+        String[] labels = { // same label order as etcd, for scripts that grep /metrics
             "grpc_method", method.name(), "grpc_service", method.service(), "grpc_type", type(method.type())
         };
         if (more.length == 0) {

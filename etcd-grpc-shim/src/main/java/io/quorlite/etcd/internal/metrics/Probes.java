@@ -18,7 +18,9 @@ import java.util.stream.Collectors;
 
 /**
  * etcd's HTTP health and version endpoints, with responses that are byte-identical to etcd's: {@code /health},
- * {@code /version}, and {@code /livez} and {@code /readyz} with a subpath for each check. Only a stall or a blocked link adds text that etcd does not have. Thread-safe.
+ * {@code /version}, and {@code /livez} and {@code /readyz} with a subpath for each check. A response has text that
+ * etcd's lacks only if the member is stalled, or if its link to another member has a blocked port or a history
+ * conflict. Thread-safe.
  */
 public final class Probes {
     private static final String OK = "";

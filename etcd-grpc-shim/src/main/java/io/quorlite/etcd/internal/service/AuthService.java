@@ -93,7 +93,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             change(change.apply(null), client, reply);
             return;
         }
-        var accounts = authInterceptor.store().accounts(); // get it now: the caller is known only on this thread
+        var accounts = authInterceptor.store().accounts(); // before hashing: only this thread knows the calling user
         StatusMapper.REPLIES.send(
                 client,
                 () -> passwords.hash(password).thenCompose(hash -> accounts.change(change.apply(hash))),
@@ -131,7 +131,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                // Read with the host's permissions: any client may ask whether it must log in.
+                // Read with the server's own permissions, not the client's: any client may query whether authentication
+                // is enabled.
                 () -> store.client(Caller.HOST).accounts().all(),
                 authState -> AuthStatusResponse.newBuilder()
                         .setHeader(header())

@@ -103,8 +103,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         change(
                 client,
                 () -> {
-                    // Delete the URLs here only for an unstarted member. The store deletes those of a started member,
-                    // because a member that removes itself could not delete them here.
+                    // Delete the stored peer URLs only if the removed member has never started. For a started member
+                    // the store deletes the URLs, because a member that removes itself could not delete them
+                    // afterwards.
                     boolean unstarted = membership.expected().stream().anyMatch(each -> each.id() == request.getID());
                     CompletableFuture<MemberOutcome> removed = membership.remove(request.getID());
                     return unstarted ? storingUrls(removed, request.getID(), List.of()) : removed;

@@ -101,7 +101,8 @@ public final class KvService extends KVGrpc.KVImplBase {
         new RangeStreamCall(
                         (ServerCallStreamObserver<EncodedReply>) client,
                         authInterceptor.store(),
-                        // A stream resumes after its last key, so any other order needs a single message.
+                        // Each message continues after the last key of the previous one, which works only in ascending
+                        // key order. A range in any other order is sent as a single message.
                         progress -> mapper.rangeEncoder(progress, range.isNaturalOrder()),
                         range,
                         ProtoMapper.level(request.getSerializable()))

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The members' peer URLs in etcd's API. A member has one peer address, that of the first of its sorted URLs. If a member
- * has several URLs, a system record lists them, one per line. Thread-safe.
+ * The members' peer URLs in etcd's API. A member has only one peer address, which comes from the URL that sorts first.
+ * If a member has several URLs, a system record lists them, one per line. Thread-safe.
  */
 public final class PeerUrls {
     private static final String RECORD_PREFIX = "members/peer-urls/";
@@ -54,7 +54,7 @@ public final class PeerUrls {
         return records.commit(new SystemTxn(List.of(), List.of(new SystemTxn.Change(name, value))));
     }
 
-    /** Returns the changes that delete the records of removed members. */
+    /** Returns the changes that delete the system records with the peer URLs of removed members. */
     List<SystemTxn.Change> leftOf(Set<Long> formerMembers) {
         return formerMembers.stream()
                 .map(PeerUrls::recordName)

@@ -82,7 +82,7 @@ final class RangeStreamCall {
             return;
         }
         next = rangeAfter(part.last(), part.after());
-        level = ReadLevel.SERIALIZABLE; // the revision is fixed and already applied on this member
+        level = ReadLevel.SERIALIZABLE; // later parts read the same revision, which is already applied here
         progress = part.after();
         waiting.set(true);
         if (client.isReady()) {

@@ -95,7 +95,7 @@ final class WatchMemory {
             return false;
         }
         callbackDue = true;
-        // check again: a release just before callbackDue was set would not run the callback
+        // check again: memory that was released just before callbackDue was set did not trigger onAvailable
         return bytes.get() >= bytesMax;
     }
 

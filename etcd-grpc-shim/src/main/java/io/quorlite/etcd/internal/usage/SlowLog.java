@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rate-limited log of slow requests. A line never contains a value, nor an error message, because that could quote
- * a value. All client-supplied text comes after {@code user=}, and the support bundle truncates the line there.
- * Thread-safe.
+ * The rate-limited log of slow requests. A log line never contains a stored value. It also omits error messages,
+ * because they could quote a value. All client-supplied text comes after {@code user=}, and the support bundle
+ * truncates the line there. Thread-safe.
  */
 final class SlowLog {
     static final int LINES_PER_PERIOD = 5;

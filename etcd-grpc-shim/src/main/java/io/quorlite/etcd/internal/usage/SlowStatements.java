@@ -27,7 +27,10 @@ public final class SlowStatements {
     private final LongSupplier nanoClock;
     private final Map<List<Object>, Execution> slowest = new ConcurrentHashMap<>();
 
-    /** The fastest execution in the list, if the list is full. An execution must be slower to enter it. */
+    /**
+     * The shortest duration in the list of slowest statements, in nanoseconds, if that list is full. An execution must
+     * take longer to enter the list.
+     */
     private volatile long floorNanos;
 
     private volatile long floorExpiresNanos;
@@ -35,8 +38,8 @@ public final class SlowStatements {
     /**
      * One execution of a statement.
      *
-     * @param statement the shape, which is printable
-     * @param endedNanos the end of the execution, by this list's clock
+     * @param statement the statement's {@code StatementShape}: printable SQL with its values masked
+     * @param endedNanos the time at which the execution ended, on the clock of {@code SlowStatements}
      */
     public record Execution(Bytes database, String statement, Bytes user, long nanos, long endedNanos) {}
 

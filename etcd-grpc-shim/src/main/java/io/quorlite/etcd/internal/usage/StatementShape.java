@@ -19,7 +19,10 @@ final class StatementShape {
     private static final Set<String> VERBS = Set.of(("ALTER ANALYZE BEGIN COMMIT CREATE DELETE DROP END EXPLAIN INSERT"
                     + " PRAGMA REINDEX RELEASE REPLACE ROLLBACK SAVEPOINT SELECT UPDATE VACUUM VALUES WITH")
             .split(" "));
-    /** The question marks that replace the tokens of one literal, such as {@code 1.5} or {@code x'00'}. */
+    /**
+     * Matches the run of question marks that results from masking a literal of several tokens, such as {@code 1.5} or
+     * {@code x'00'}. The run is collapsed to one question mark.
+     */
     private static final Pattern LITERAL = Pattern.compile("\\?(\\.?\\?)+");
 
     private static final Pattern LIST = Pattern.compile("\\?(, ?\\?){2,}");
@@ -78,7 +81,8 @@ final class StatementShape {
                     || word.equals("FALSE")
                     || (first == '"' && !expectsName && !sql.startsWith(".", end))
                     || (previous.equals("DEFAULT") && first != '(' && !word.equals("VALUES"))
-                    || (previous.equals(".") && shape.toString().endsWith("?.")); // the exponent of 1.e5
+                    || (previous.equals(".")
+                            && shape.toString().endsWith("?.")); // also mask the "e5" of a number such as 1.e5
             if (value) {
                 shape.append('?');
             } else if (first != ';') {

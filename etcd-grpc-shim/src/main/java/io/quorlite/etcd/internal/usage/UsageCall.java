@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A gRPC call that is counted, and logged if it is slow. A unary call is counted once, when it closes. A stream is
- * counted at each message. Messages must be encoded, as streams of bytes. The static methods let a service describe its
- * call, and do nothing if that call is not observed.
+ * counted at each message. The call's messages must be in encoded form, as streams of bytes. A service uses the static
+ * methods to record details of a call, such as its operation and result. Those methods do nothing if the call is not a
+ * {@code UsageCall}.
  */
 public final class UsageCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements RequestPhases {
     private static final String KV = "etcdserverpb.KV";
@@ -70,7 +71,10 @@ public final class UsageCall<Q, R> extends SimpleForwardingServerCall<Q, R> impl
         }
     }
 
-    /** Sets the operation of the call whose request the calling thread has just received, and returns {@code op}. */
+    /**
+     * Records {@code op} as the operation of the current gRPC call, and returns {@code op}. Must be called on the
+     * thread that has just received the request.
+     */
     public static <T extends Op> T describe(T op) {
         if (RequestPhases.current() instanceof UsageCall<?, ?> observed) {
             observed.op = op;
@@ -79,9 +83,9 @@ public final class UsageCall<Q, R> extends SimpleForwardingServerCall<Q, R> impl
     }
 
     /**
-     * Sets the result of a transaction, which tells which of its puts took place.
+     * Records a transaction's result, which shows which of the transaction's puts were applied.
      *
-     * @param call {@link RequestPhases#current} when the request was received
+     * @param call the value that {@link RequestPhases#current} returned when the request was received
      */
     public static void describe(RequestPhases call, TxnResult result) {
         if (call instanceof UsageCall<?, ?> observed) {
@@ -90,10 +94,10 @@ public final class UsageCall<Q, R> extends SimpleForwardingServerCall<Q, R> impl
     }
 
     /**
-     * Counts the events of one watch response. The client is charged the response's exact size. The key directories
-     * share that size in proportion to their events' keys and values.
+     * Counts the events of one watch response. The response's exact size is added to the client's traffic. That size is
+     * also divided among the directories of the events' keys, in proportion to the size of each event's key and value.
      *
-     * @param call {@link RequestPhases#current} when the watch was requested
+     * @param call the value that {@link RequestPhases#current} returned when the watch was requested
      */
     public static void countEvents(RequestPhases call, List<WatchEvent> events, List<EncodedReply> frames) {
         if (!(call instanceof UsageCall<?, ?> observed) || !observed.usage.isCounting()) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * never waits. {@link #tick} moves the stripes' counts into intervals of two seconds.
  */
 public final class UsageCounters {
-    /** The length after which a name is cut off. */
+    /** The maximum length in bytes of a counted name, such as a user name or a key. Longer names are truncated. */
     public static final int NAME_BYTES_MAX = UsageTable.NAME_BYTES_MAX;
 
     static final int USERS_MAX = 128;
@@ -53,7 +53,7 @@ public final class UsageCounters {
             Map<Bytes, Traffic> databases,
             Map<Bytes, Traffic> writtenKeys) {}
 
-    /** The counts of one stripe or one interval. */
+    /** The traffic counters of one lock stripe or of one two-second interval. */
     static final class Tables {
         private final ReentrantLock lock = new ReentrantLock();
         private final long begunNanos;
@@ -123,7 +123,7 @@ public final class UsageCounters {
         intervals.add(new Tables(nanoClock.getAsLong()));
     }
 
-    /** Locks a stripe and returns it. The caller must call {@link Tables#unlock}. */
+    /** Locks one of the striped sets of counters, and returns that set. The caller must call {@link Tables#unlock}. */
     @SuppressWarnings({"deprecation", "LockNotBeforeTry"}) // Thread.threadId needs Java 19
     Tables lock() {
         int own = (int) Thread.currentThread().getId();
@@ -153,7 +153,10 @@ public final class UsageCounters {
         return same == to.length() - 1 && to.at(same) == from.at(same) + 1 ? same + 1 : same;
     }
 
-    /** Returns the length of the directory of the first {@code length} bytes of a key, or 0 if they have no slash. */
+    /**
+     * Returns the length of a key's directory: the prefix up to and including the last slash in the first
+     * {@code length} bytes. Returns 0 if those bytes have no slash.
+     */
     public static int directoryLength(byte[] key, int length) {
         int end = Math.min(length, NAME_BYTES_MAX);
         while (end > 0 && key[end - 1] != '/') {

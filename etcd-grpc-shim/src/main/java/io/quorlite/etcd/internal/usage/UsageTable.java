@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * counts are not inherited: they move to the parent table, so a row never shows traffic of another name.
  */
 final class UsageTable {
-    /** The length after which a name is cut off. */
+    /** The maximum length in bytes of a row's name, such as a user name or a key. Longer names are truncated. */
     static final int NAME_BYTES_MAX = 256;
 
     private static final int WAYS = 8;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    /** Random, so that clients cannot choose names that share a set. */
+    /** The hash seed. It is random, so that clients cannot choose names that hash to the same set of rows. */
     private static final long SEED = ThreadLocalRandom.current().nextLong();
 
     private final int size;
@@ -44,7 +44,7 @@ final class UsageTable {
     }
 
     /**
-     * Creates a table that drops evicted counts.
+     * Creates a table that discards a row's counters when the row is evicted.
      *
      * @param size the number of rows: a power of two, and at least eight
      */
@@ -52,14 +52,19 @@ final class UsageTable {
         this(size, null, 0);
     }
 
-    /** Creates a table that adds evicted counts to {@code parent}, under the first {@code parentDepth} directory levels. */
+    /**
+     * Creates a table that adds an evicted row's counters to {@code parent}. In that table, the row's name is shortened
+     * to its first {@code parentDepth} directory levels.
+     */
     UsageTable(int size, @Nullable UsageTable parent, int parentDepth) {
         this.size = size;
         this.parent = parent;
         this.parentDepth = parentDepth;
     }
 
-    /** Adds traffic under the first {@code length} bytes of {@code name}. Does not keep the array. */
+    /**
+     * Adds traffic to the row whose name is the first {@code length} bytes of {@code name}. Does not keep the array.
+     */
     void add(byte[] name, int length, long requests, long received, long sent, long events) {
         Row row = row(name, Math.min(length, NAME_BYTES_MAX));
         row.rank += ((requests + events) << 10) + received + sent;

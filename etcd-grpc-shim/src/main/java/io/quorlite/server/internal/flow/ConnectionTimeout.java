@@ -25,7 +25,7 @@ public final class ConnectionTimeout {
         this.timeout = timeout;
     }
 
-    /** Closes the connection unless the socket takes {@code write} within {@code timeout}. */
+    /** Closes the connection unless {@code write} completes within {@code timeout}. */
     public static void limit(ChannelHandlerContext ctx, ChannelFuture write, Duration timeout) {
         if (!write.isDone()) {
             ConnectionTimeout unread = new ConnectionTimeout(timeout);
@@ -34,7 +34,10 @@ public final class ConnectionTimeout {
         }
     }
 
-    /** Starts the timer, unless it is running. The timer closes from {@code ctx}, so later handlers cannot delay the close. */
+    /**
+     * Starts the timer, unless it is running. On expiry, the timer closes the connection through {@code ctx}, so that
+     * handlers later in the pipeline cannot delay the close.
+     */
     public void start(ChannelHandlerContext ctx) {
         if (running == null) {
             ChannelFuture closed = ctx.channel().closeFuture();

@@ -91,7 +91,8 @@ public final class EncodedReply {
      * @throws ArithmeticException if it exceeds the message limit of 2 GiB
      */
     public int sizeBytes() {
-        // checked here: in the constructor, an overflow would be mistaken for a failed read
+        // check for overflow here, because an exception from the constructor would be mistaken for a failed read of the
+        // store
         return Math.toIntExact(sizeBytes);
     }
 }

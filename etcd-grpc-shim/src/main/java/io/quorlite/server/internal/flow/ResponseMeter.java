@@ -120,7 +120,7 @@ public final class ResponseMeter {
         public void sendMessage(R message) {
             super.sendMessage(message);
             if (isReady()) {
-                unread.markRead(); // otherwise the listener's onReady does this
+                unread.markRead(); // if the stream is not ready, onReady calls markRead later
             }
         }
     }

@@ -23,7 +23,7 @@ public record ClientListener(
         Set<Protocol> protocols,
         boolean local,
         Set<String> allowedHosts) {
-    /** A kind of request. */
+    /** A kind of request that a listener can be configured to accept. */
     public enum Protocol {
         GRPC,
         /** The gRPC methods as JSON over HTTP, and SQL over HTTP. Requires {@link #PROBES}. */
@@ -34,7 +34,10 @@ public record ClientListener(
         SQL_WITH_TOKEN
     }
 
-    /** Returns listeners for all protocols. TCP addresses use {@code tls} if it is set, and Unix sockets are local. */
+    /**
+     * Returns one listener per address, each serving gRPC, JSON and health checks. TCP addresses use {@code tls} if it
+     * is not null. Unix sockets are plaintext and have {@code local} set.
+     */
     public static List<ClientListener> of(List<SocketAddress> addresses, @Nullable ConnectionSecurity tls) {
         return addresses.stream()
                 .map(address -> {

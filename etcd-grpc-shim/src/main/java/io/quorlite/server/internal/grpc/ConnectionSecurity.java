@@ -72,7 +72,7 @@ public final class ConnectionSecurity {
         this.monitoringOnly = monitoringOnly;
     }
 
-    /** Returns TLS 1.2 and 1.3 in which only the server presents a certificate. */
+    /** Returns settings for TLS 1.2 and 1.3 in which only the server presents a certificate. */
     public static ConnectionSecurity withoutClientCertificates(TlsIdentity identity) {
         return new ConnectionSecurity(
                 () -> {
@@ -83,7 +83,10 @@ public final class ConnectionSecurity {
                 session -> null);
     }
 
-    /** Returns a copy in which the matching client certificates may read only health checks and metrics. */
+    /**
+     * Returns a copy of these settings in which a client whose certificate matches {@code restricted} may read only
+     * health checks and metrics.
+     */
     public ConnectionSecurity restricting(Predicate<X509Certificate> restricted) {
         return new ConnectionSecurity(engines, check, restricted);
     }

@@ -102,7 +102,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
                 return; // later handlers do not need the event
             }
             if (event instanceof ProtocolNegotiationEvent started) {
-                negotiation = started; // deferred until the connection is known to be gRPC
+                negotiation = started; // hold this event until the connection is known to be gRPC
             } else {
                 ctx.fireUserEventTriggered(event);
             }

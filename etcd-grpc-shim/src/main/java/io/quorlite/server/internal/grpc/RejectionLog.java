@@ -53,7 +53,10 @@ public final class RejectionLog {
         }
     }
 
-    /** Counts a line, and returns whether it is within the rate limit. For callers that write the line themselves. */
+    /**
+     * Counts one log line against the rate limit, and returns whether the line may be logged. For callers that write
+     * the log line themselves.
+     */
     public synchronized boolean admit() {
         long now = nanoClock.getAsLong();
         if (now - periodEndNanos >= 0) {

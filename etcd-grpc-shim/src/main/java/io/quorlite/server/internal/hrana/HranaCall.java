@@ -32,10 +32,13 @@ final class HranaCall {
     private static final Map<Class<?>, String> MEASURED_TYPES = Map.of(
             Execute.class, "execute", Batch.class, "batch", Sequence.class, "sequence", Describe.class, "describe");
 
-    /** The code, for metrics, of an operation whose response the client did not read or that hit an internal error. */
+    /**
+     * The result code that the metrics record if an operation hit an internal error, or if the client did not read its
+     * response.
+     */
     private static final String ENDED_EARLY = "ENDED_EARLY";
 
-    /** The approximate heap size of a value, without its text or bytes. */
+    /** The approximate heap overhead of one SQL value in bytes, excluding the content of a text or blob. */
     private static final long VALUE_BYTES = 48;
 
     private interface RowConsumer {
@@ -48,7 +51,10 @@ final class HranaCall {
 
     /** The destination of a cursor's entries. */
     interface EntrySink {
-        /** Takes the entry that was just written. May send and remove any part of the buffer, and may block. */
+        /**
+         * Handles the cursor entry that was just written to the JSON output buffer. May send and remove any part of
+         * that buffer, and may block.
+         */
         void entryWritten() throws IOException;
     }
 
@@ -261,7 +267,7 @@ final class HranaCall {
             throws HranaException, IOException {
         Rows rows = result.rows();
         Page page = rows == null ? new Page(List.of(), Page.END) : rows.first();
-        long firstPageBytes = 0; // stays counted, because the result still references the first page
+        long firstPageBytes = 0; // counts as held memory while the result references the first page
         try {
             columns.accept(rows == null ? List.of() : rows.columns());
             for (boolean first = true; ; page = session.next(page)) {

@@ -14,12 +14,12 @@ import java.util.concurrent.CompletableFuture;
  *     it
  */
 public record HranaCaller(String identity, SqlPermissions permissions, SqlObserver observer) {
-    /** Creates a client whose calls are not observed. */
+    /** Creates a client whose SQL calls are not reported to any {@code SqlObserver}. */
     public HranaCaller(String identity, SqlPermissions permissions) {
         this(identity, permissions, SqlObserver.NONE);
     }
 
-    /** Returns the caller of an authentication that has completed. */
+    /** Returns the client that the completed {@code authentication} identified, or throws if authentication failed. */
     static HranaCaller of(CompletableFuture<Optional<HranaCaller>> authentication) throws HranaException {
         if (authentication.isCompletedExceptionally()) {
             throw HranaException.of(

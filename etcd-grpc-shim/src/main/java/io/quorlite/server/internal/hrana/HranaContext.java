@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 /**
  * The objects that all Hrana requests of a node share.
  *
- * @param leading whether this member is the leader, so that its sessions forward nothing
+ * @param leading whether this member is the leader, in which case its SQL sessions need not forward statements
  */
 record HranaContext(SessionHost host, HranaStreams streams, HranaObserver observer, BooleanSupplier leading) {
     /** The size up to which a request or a result is accepted even at the memory limit, so that transactions can end. */
@@ -22,7 +22,7 @@ record HranaContext(SessionHost host, HranaStreams streams, HranaObserver observ
         return requestBytes <= SMALL_BYTES || !host.isFull();
     }
 
-    /** Starts a task on a thread of the SQL sessions. */
+    /** Starts a task on the thread pool that runs SQL calls. */
     void execute(Runnable task) throws HranaException {
         try {
             host.threads().execute(task);

@@ -16,7 +16,10 @@ final class HranaException extends Exception {
     private static final Logger LOG = LoggerFactory.getLogger(HranaService.class);
     private static final int MESSAGE_LENGTH_MAX = 1_000;
 
-    /** The codes that decide whether a client may retry. They are repeated in the message, because some clients hide the code. */
+    /**
+     * The error codes from which a client decides whether it may retry. Such a code is repeated in the error message,
+     * because some client libraries do not expose the code.
+     */
     private static final Set<String> RETRY_CODES = Set.of("SQLITE_BUSY", "OUTCOME_UNKNOWN", "UNAVAILABLE");
 
     private final String code;
@@ -71,7 +74,10 @@ final class HranaException extends Exception {
         return new HranaException("STREAM_CLOSED", "the stream is closed; open a new one. Cause: " + reason);
     }
 
-    /** Returns the error for a request that stopped at an unknown point. Logs the cause, unless it is a disconnect or a limit. */
+    /**
+     * Returns the error for a request that stopped at an unknown point. Logs the cause, unless the connection failed or
+     * the response buffer was full.
+     */
     static HranaException endedEarly(Throwable cause) {
         if (cause instanceof IOException || cause instanceof JsonBuffer.FullException) {
             return of(
@@ -108,7 +114,7 @@ final class HranaException extends Exception {
             default -> 400;
         };
         JsonObject error = toJson();
-        error.addProperty("error", code + ": " + getMessage()); // the only field that the Go client shows
+        error.addProperty("error", code + ": " + getMessage()); // libSQL's Go client shows only the "error" field
         exchange.abort(status, error.toString());
     }
 }

@@ -23,7 +23,7 @@ final class HranaExchange {
     private final HranaRequest request;
     private final HranaStream stream;
     private final JsonBuffer out;
-    private ByteBuffer rest = ByteBuffer.allocate(0); // the unsent end of the response
+    private ByteBuffer rest = ByteBuffer.allocate(0); // the last bytes of the response, which are not sent yet
     private @Nullable HranaException failure;
 
     private HranaExchange(HranaContext context, HttpExchange exchange, HranaRequest request, HranaStream stream) {
@@ -121,8 +121,8 @@ final class HranaExchange {
                 out.raw("{\"type\":\"error\",\"error\":").raw(e.json()).raw("}");
             }
         }
-        // Omit the baton only if the client has closed its stream. Without a baton, any other client would continue on
-        // a new stream and not notice that its session state is lost.
+        // Omit the baton only if the client has closed its stream. A client that still uses its stream but gets no
+        // baton would continue on a new stream, and not notice that its session state is lost.
         out.raw("],\"baton\":").string(session.isClosed() ? null : baton(finalState(session)));
         out.raw(",\"base_url\":null}");
     }
@@ -158,7 +158,10 @@ final class HranaExchange {
         return exchange.isOpen() || exchange.hasBegun();
     }
 
-    /** Returns the state for a baton that the client receives together with all results. */
+    /**
+     * Records that the client receives all results of this request, and returns the stream state to encode in the baton
+     * (continuation token) that is sent with them.
+     */
     private static StreamState finalState(HranaSession session) {
         session.responded();
         return session.state();

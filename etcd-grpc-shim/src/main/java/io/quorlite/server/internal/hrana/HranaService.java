@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 
 /** Routes the HTTP requests and WebSocket upgrades for the paths below {@code /sql/DATABASE}. Thread-safe. */
 public final class HranaService {
-    /** Allows a doubled slash, because some clients need a URL with a trailing slash, and others append their own. */
+    /**
+     * Matches {@code /sql/DATABASE} and the paths below it. Two slashes may follow the database name, because some
+     * clients must be configured with a trailing slash, and others append a slash themselves.
+     */
     private static final Pattern PATH = Pattern.compile("/sql/([^/]+)(?://?(.*))?");
 
     private static final Set<String> VERSIONS = Set.of("v1", "v2", "v3");
@@ -102,7 +105,7 @@ public final class HranaService {
             HranaExchange.start(context, exchange, form, path.group(1), caller);
         } else if (VERSIONS.contains(endpoint) && exchange.method().equals("GET")) {
             caller.requireAccess(path.group(1));
-            exchange.finish(UTF_8.encode("{}\n")); // the client checks whether the version is supported
+            exchange.finish(UTF_8.encode("{}\n")); // success tells the client that this Hrana version is supported
         } else {
             throw unknownEndpoint();
         }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * committed without the earlier ones. One thread at a time may use a session, except for {@link #cancel}.
  */
 final class HranaSession implements AutoCloseable {
-    private static final int PAGE_ROWS = 32_768; // the session also limits a page's bytes
+    private static final int PAGE_ROWS = 32_768; // rows per result page; Session also limits a page's size in bytes
     private static final Result NOTHING = new Result(null, 0, null);
 
     private final Session session;
@@ -204,7 +204,10 @@ final class HranaSession implements AutoCloseable {
         return results;
     }
 
-    /** Notes that the client has received all results so far. A client that knows that its {@code BEGIN} failed sends no rollback. */
+    /**
+     * Records that the client has received all results so far. If a {@code BEGIN} failed, clears the aborted state,
+     * because a client that has seen that failure sends no {@code ROLLBACK}.
+     */
     void responded() {
         if (failedToBegin) {
             failedToBegin = false;

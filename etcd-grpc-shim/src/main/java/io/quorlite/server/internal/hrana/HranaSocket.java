@@ -46,7 +46,9 @@ final class HranaSocket implements WebSocketSession.Receiver {
 
     private record Cursor(SocketCursor cursor, SocketStream stream) {}
 
-    /** @param heldBytes the heap of the message, and of the stored SQL that it refers to */
+    /**
+     * @param heldBytes the heap memory used by the message and by the stored SQL strings that the message refers to
+     */
     private record Received(SocketMessage message, long heldBytes, boolean admitted) {}
 
     private final HranaContext context;
@@ -115,7 +117,7 @@ final class HranaSocket implements WebSocketSession.Receiver {
         }
         Map<Integer, Integer> lengths = new HashMap<>();
         SocketMessage message = HranaParser.parseMessage(json, id -> {
-            String sql = stored.find(id); // resolved now, because close_sql may arrive before the request runs
+            String sql = stored.find(id); // look up now: close_sql may delete the id before the request runs
             lengths.put(id, sql == null ? 0 : sql.length());
             return sql;
         });

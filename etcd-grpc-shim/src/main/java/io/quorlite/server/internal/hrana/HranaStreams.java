@@ -31,12 +31,12 @@ final class HranaStreams {
     private static final class Usage {
         final HranaStream stream;
 
-        @Nullable Baton baton; // the latest baton, unless it was used
+        @Nullable Baton baton; // the latest baton issued; null after the client has used it
 
         long sequence;
         Kind kind = Kind.PORTABLE; // the kind of state that the latest baton records
         List<Operation> running = List.of();
-        int requests; // two if a client uses a cursor's baton before the cursor has ended
+        int requests; // requests in flight; 2 if one arrives while a cursor still runs
         long idleSinceNanos;
 
         Usage(HranaStream stream, long sequence) {
@@ -105,7 +105,8 @@ final class HranaStreams {
             case PINNED -> false;
             case TRANSACTION -> StreamEffects.startWithRollback(operations);
             case PORTABLE -> {
-                // A portable baton is from outside a transaction. It is stale if the stream has gained state since.
+                // A portable baton was issued outside a transaction. The baton is stale if the stream has since gained
+                // state that exists only on this node, such as an open transaction, or may be gaining it now.
                 boolean stale = known != null
                         && baton.sequence() <= known.sequence
                         && (known.kind != Kind.PORTABLE || !StreamEffects.keepState(known.running));
@@ -116,7 +117,10 @@ final class HranaStreams {
         };
     }
 
-    /** Reserves a session. Streams get half of the sessions, so that clients that never close theirs cannot lock out JDBC. */
+    /**
+     * Reserves an SQL session for a stream. Hrana streams may use at most half of the server's session limit, so that
+     * clients that never close their streams cannot lock out JDBC clients.
+     */
     private Usage open(HranaStream stream, long sequence) throws HranaException {
         int max = host.limits().sessionsMax() / 2;
         if (streams.size() >= max) {

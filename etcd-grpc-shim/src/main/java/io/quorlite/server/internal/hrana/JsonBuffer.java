@@ -26,7 +26,8 @@ final class JsonBuffer implements AutoCloseable {
     /** The bytes of a blob to encode at once; a multiple of three, so that the parts can be concatenated. */
     private static final int BLOB_PART_BYTES = 3 << 10;
 
-    private static final Base64.Encoder BASE64 = Base64.getEncoder().withoutPadding(); // the Go client rejects padding
+    private static final Base64.Encoder BASE64 =
+            Base64.getEncoder().withoutPadding(); // libSQL's Go client rejects Base64 padding
 
     /** Thrown if the buffer cannot grow. */
     static final class FullException extends RuntimeException {
@@ -101,7 +102,7 @@ final class JsonBuffer implements AutoCloseable {
         if (value instanceof Long integer) {
             return raw("\"integer\",\"value\":").string(integer.toString());
         }
-        if (value instanceof Double real) { // JSON has no infinity, and SQLite no NaN
+        if (value instanceof Double real) { // JSON lacks infinity, so write 9e999; SQLite never returns NaN
             return raw("\"float\",\"value\":").raw(real.toString().replace("Infinity", "9e999"));
         }
         if (value instanceof byte[] blob) {

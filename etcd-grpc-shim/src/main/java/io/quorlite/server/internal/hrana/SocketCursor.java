@@ -40,7 +40,7 @@ final class SocketCursor {
         }
     }
 
-    /** Stops the batch after the fetch requests that have arrived. */
+    /** Closes the cursor. Its batch stops after serving the fetch requests that have already arrived. */
     synchronized void close() {
         closed = true;
         notifyAll();
@@ -99,7 +99,7 @@ final class SocketCursor {
             while (sending || fetches.isEmpty()) {
                 long nanos = deadline - System.nanoTime();
                 if (sending) {
-                    wait(); // the socket closes if its client stops reading
+                    wait(); // no timeout: the socket is closed if the client stops reading
                     deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(FETCH_SECONDS_MAX);
                 } else if (closed || nanos <= 0) {
                     throw new IOException(

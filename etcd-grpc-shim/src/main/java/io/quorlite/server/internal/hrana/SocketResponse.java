@@ -53,7 +53,7 @@ final class SocketResponse {
     }
 
     private void transmit() {
-        int uncounted = out.rest().capacity(); // a WebSocket has many unsent responses, so their first chunks count too
+        int uncounted = out.rest().capacity(); // count the first chunk too: a WebSocket can queue many responses
         host.addHeldBytes(uncounted);
         var unused = socket.send(out.parts()).thenRun(() -> {
             host.addHeldBytes(-uncounted);

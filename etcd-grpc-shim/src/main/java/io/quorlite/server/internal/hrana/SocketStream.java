@@ -23,7 +23,10 @@ final class SocketStream {
     private final WebSocketSession socket;
     private final String database;
 
-    /** Completes after the last request that was added. This chain also orders all access to the next two fields. */
+    /**
+     * The future that completes after the most recently queued request. Each request is chained to the previous one,
+     * which also serializes all access to {@code baton} and {@code failure}.
+     */
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
     private @Nullable Baton baton;
@@ -36,7 +39,7 @@ final class SocketStream {
     }
 
     private interface Work {
-        /** Runs on a session, and returns whether the stream may continue. */
+        /** Runs one request in {@code session}, and returns whether the stream may continue. */
         boolean run(HranaSession session) throws IOException;
     }
 
@@ -80,7 +83,10 @@ final class SocketStream {
         return last;
     }
 
-    /** Closes the stream after the earlier requests, and returns a future for that. */
+    /**
+     * Closes the stream after all queued requests have finished. The returned future completes once the stream is
+     * closed.
+     */
     CompletableFuture<Void> close() {
         after(this::discard);
         return last;
@@ -102,7 +108,10 @@ final class SocketStream {
         return new HranaCall(context, HranaSocket.TRANSPORT, session, socket::isOpen, out);
     }
 
-    /** Starts work on a thread of the SQL sessions. The future completes with null, or with the reason why the work did not run to its end. */
+    /**
+     * Starts a request's work on the thread pool that runs SQL calls. The future completes with null, or with the
+     * reason why the work did not run to its end.
+     */
     private CompletableFuture<@Nullable HranaException> start(Operation operation, HranaCaller caller, Work work) {
         CompletableFuture<@Nullable HranaException> ended = new CompletableFuture<>();
         try {
@@ -148,8 +157,8 @@ final class SocketStream {
     private void rejected(Operation operation, HranaException reason) {
         context.observer().rejected(HranaSocket.TRANSPORT, reason.code());
         boolean portable = baton == null || baton.state().kind() == Kind.PORTABLE;
-        // If a stream that is not portable has expired, later requests need not be failed here: HranaStreams rejects
-        // its baton until a ROLLBACK.
+        // Expiry is harmless for a stream that had state on this node only (not portable): HranaStreams itself rejects
+        // the stream's later requests until the client sends a ROLLBACK.
         boolean harmless = portable
                 ? StreamEffects.keepState(List.of(operation))
                 : reason.code().equals(HranaStreams.expired().code());

@@ -36,7 +36,10 @@ final class StepGroups {
         this.progress = progress;
     }
 
-    /** Returns the result of a step whose condition holds, or null if the caller must run the step alone. */
+    /**
+     * Returns the result of the batch step at {@code index} if that step ran in a group with other steps, or null if
+     * the caller must run the step alone. The step's condition must hold.
+     */
     @Nullable Result resultOf(int index) throws HranaException {
         if (index >= nextUnplanned) {
             runGroup(index);
@@ -44,7 +47,10 @@ final class StepGroups {
         return ahead.poll();
     }
 
-    /** Aborts the transaction if later steps have run on the assumption that this step succeeds. */
+    /**
+     * Handles the failure of the current batch step. Aborts the transaction if later steps have already run on the
+     * assumption that the current step succeeds.
+     */
     void stepFailed(HranaException reason) {
         if (!ahead.isEmpty()) {
             for (Result result : ahead) {
@@ -74,7 +80,8 @@ final class StepGroups {
                 text = session.statement(step.statement().sql());
                 values = SqlParameters.bind(text, step.statement());
                 bytes += text.sql().length() + HranaCall.heapBytes(values);
-                // The session divides the arguments among the statements, so a wrong count would shift the later ones.
+                // A group's arguments are sent as one list, which the session divides among the statements. A step with
+                // the wrong number of arguments would shift the arguments of later steps.
                 if (bytes > BYTES_MAX
                         || !fits(text, texts.isEmpty())
                         || values.length != SqlParameters.names(text.sql()).size()) {
@@ -99,7 +106,8 @@ final class StepGroups {
         if (first && !session.inWriteTransaction()) {
             return session.wouldBeginWriteTransaction(text);
         }
-        // A rollback does not restore last_insert_rowid() and changes(), so a second attempt could see other values.
+        // Do not group statements that call last_insert_rowid() or changes(). A rollback does not restore those values,
+        // so rerunning the steps of a failed group could give different results.
         return (text.changesRows() || text.verb().equals("SELECT")) && !text.asksForRowid() && !text.asksForChanges();
     }
 }

@@ -22,7 +22,10 @@ final class StreamEffects {
                 && statements(operations).allMatch(text -> text.onlyReads() || text.changesRows());
     }
 
-    /** Returns whether the first statement is a {@code ROLLBACK}, or the operations only describe one, as some clients do before they run it. */
+    /**
+     * Returns whether the first statement of the operations is a {@code ROLLBACK}. A {@code describe} request for a
+     * {@code ROLLBACK} counts too, because some clients describe a statement before they run it.
+     */
     static boolean startWithRollback(List<Operation> operations) {
         List<Operation> running = operations.stream()
                 .map(operation -> operation instanceof Describe describe ? new Sequence(describe.sql()) : operation)

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 record StreamState(Kind kind, @Nullable Boolean foreignKeys, boolean queryOnly) {
     /** The state that exists only on the stream's node. */
     enum Kind {
-        /** No such state, so any node can continue the stream. */
+        /** The stream has no state that exists only on its node, so any node can continue the stream. */
         PORTABLE,
         /** An open or aborted transaction. Any node can continue the stream with a {@code ROLLBACK}. */
         TRANSACTION,

@@ -8,7 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
  * event loop.
  */
 interface CallOutput {
-    /** Sends an error instead of any response, and ends the output. */
+    /** Sends an error as the call's only response, and ends the output. */
     ChannelFuture send(HttpReply reply);
 
     /** Begins a single response of {@code length} bytes. */

@@ -28,7 +28,7 @@ public final class HttpBodyAggregator extends HttpObjectAggregator {
     private boolean begun;
     // whether this socket read produced an HTTP message, rather than just part of the headers
     private boolean receivedPart;
-    // runs while a request spans several reads
+    // this timer runs while an incomplete request waits for further socket reads
     private final ConnectionTimeout timeout = new ConnectionTimeout(REQUEST_TIMEOUT);
 
     HttpBodyAggregator(ResponseMemoryLimiter memory, int bytesMax) {
@@ -74,7 +74,7 @@ public final class HttpBodyAggregator extends HttpObjectAggregator {
         try {
             memory.reserve(bytes);
         } catch (DatastoreException full) {
-            memory.count(bytes); // the bytes are buffered anyway; they are released when the connection closes
+            memory.count(bytes); // already buffered, so count them until the connection closes
             throw full;
         }
     }

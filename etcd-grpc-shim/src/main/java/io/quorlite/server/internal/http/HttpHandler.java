@@ -362,7 +362,8 @@ final class HttpHandler extends ChannelDuplexHandler {
             var unused = ctx.close();
             return;
         }
-        // Stop serving: the rest of this request would be parsed as the next request.
+        // Serve no further requests on this connection: the rest of the rejected request would be parsed as a new
+        // request.
         serving = true;
         ctx.channel().config().setAutoRead(false);
         var unused = HttpResponseWriter.sendAndClose(ctx, reply).addListener(sent -> lingerAndClose(ctx));

@@ -46,7 +46,10 @@ public final class HttpMethods {
         }
     }
 
-    /** Returns a table without gRPC methods, whose HTTP services accept only callers with a token. */
+    /**
+     * Returns a routing table that has no gRPC methods, only the plain HTTP services. Those services accept only
+     * callers with a token.
+     */
     public static HttpMethods forTokens(List<ServiceFamily> families) {
         HttpMethods methods = new HttpMethods(List.of(), List.of());
         families.forEach(family -> methods.httpServices.putAll(family.httpServices(true)));

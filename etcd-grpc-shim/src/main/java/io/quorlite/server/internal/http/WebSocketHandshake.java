@@ -18,7 +18,10 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The opening handshake of a WebSocket (RFC 6455), with the ways in which etcd lets a browser pass its token. */
+/**
+ * The opening handshake of a WebSocket (RFC 6455). As in etcd, a browser may pass its auth token in a cookie or as a
+ * subprotocol.
+ */
 final class WebSocketHandshake {
     private static final String VERSION = "13";
 

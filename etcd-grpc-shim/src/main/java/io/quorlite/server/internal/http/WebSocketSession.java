@@ -87,8 +87,9 @@ public final class WebSocketSession {
                 .addBefore(http.name(), null, new Frames(receiver));
         http.pipeline().remove(HttpBodyAggregator.class);
         setReading(true);
-        receiver.start(); // writes nothing before the event loop's next task
-        http.pipeline().remove(HttpServerCodec.class); // may pass on input that arrived with the upgrade request
+        receiver.start(); // safe: the receiver writes only in a later event loop task
+        http.pipeline()
+                .remove(HttpServerCodec.class); // removal may forward bytes that arrived with the upgrade request
     }
 
     public ScheduledExecutorService eventLoop() {

@@ -41,7 +41,7 @@ final class WebSocketWriter implements CallOutput {
     @Override
     public ChannelFuture part(ByteBuf part, boolean last) {
         if (last && part.isReadable() && part.getByte(part.writerIndex() - 1) == '\n') {
-            part.writerIndex(part.writerIndex() - 1); // the message boundary replaces the stream's delimiter
+            part.writerIndex(part.writerIndex() - 1); // drop the newline: WebSocket messages need no delimiter
         }
         WebSocketFrame frame =
                 inMessage ? new ContinuationWebSocketFrame(last, 0, part) : new TextWebSocketFrame(last, 0, part);

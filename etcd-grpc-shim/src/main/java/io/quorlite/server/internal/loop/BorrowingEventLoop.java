@@ -61,7 +61,7 @@ abstract class BorrowingEventLoop extends AbstractScheduledEventExecutor impleme
         }
     }
 
-    /** Returns whether the thread that runs the loop has nothing else to do. */
+    /** Returns whether the thread that runs the loop may block waiting for I/O, because it has no other work. */
     abstract boolean mayWait();
 
     private void runLocked(IoHandlerContext context) {

@@ -18,7 +18,7 @@ public final class DedicatedLoop extends BorrowingEventLoop {
     private volatile @Nullable Runnable call; // the pending or running call; written by the owner thread
     private volatile long calls; // written by the owner
     private volatile boolean ownerExpired;
-    private boolean ownerHasRunCalls; // used by the owner
+    private boolean ownerHasRunCalls; // accessed only by the owner thread
     private long callsAtLastCheck; // used by checkProgress
 
     /** @param threadMillis how long after its first blocking call the loop's thread is replaced with a new thread */
@@ -30,8 +30,9 @@ public final class DedicatedLoop extends BorrowingEventLoop {
     }
 
     /**
-     * Accepts a call that may block, if the loop's own thread is the caller and has no call yet. That thread runs the
-     * call after it has left the loop.
+     * Offers a blocking call to the loop's own thread, and returns whether the call was accepted. It is accepted only
+     * if that thread invokes this method from the event loop and has no pending call. The thread runs the call after
+     * the current iteration of the loop.
      */
     public boolean offer(Runnable blockingCall) {
         if (!Thread.currentThread().equals(owner) || !inEventLoop() || call != null) {
@@ -50,7 +51,9 @@ public final class DedicatedLoop extends BorrowingEventLoop {
         return call == null && !ownerExpired;
     }
 
-    /** Starts a thread that takes over the loop. Returns false if the operating system has none left. */
+    /**
+     * Starts a thread that takes over the loop. Returns false if the operating system cannot create another thread.
+     */
     boolean startThread() {
         try {
             threads.newThread(this::serve).start();
@@ -60,7 +63,7 @@ public final class DedicatedLoop extends BorrowingEventLoop {
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // only the owner writes
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop's owner thread increments the calls counter
     private void serve() {
         owner = Thread.currentThread();
         boolean replaced = false;

@@ -59,7 +59,7 @@ public final class DedicatedLoops implements AutoCloseable {
     private boolean closed; // guarded by this
 
     /**
-     * Creates the set without starting a loop.
+     * Creates an empty set of dedicated event loops.
      *
      * @param shared the shared event loops, which run the timer
      */
@@ -73,7 +73,10 @@ public final class DedicatedLoops implements AutoCloseable {
         this.threadMillis = threadMillis;
     }
 
-    /** Returns the limit of loops, which may use only the descriptors that the connection limit leaves. */
+    /**
+     * Returns the maximum number of dedicated event loops. The loops may use only the file descriptors that remain
+     * after {@code connectionsMax} connections and a reserve.
+     */
     public static int limit(Descriptors descriptors, int connectionsMax) {
         long spare = descriptors.max() - descriptors.open() - connectionsMax - DESCRIPTORS_RESERVED;
         return (int) Math.max(0, Math.min(LOOPS_MAX, spare / DESCRIPTORS_PER_LOOP));
@@ -137,7 +140,10 @@ public final class DedicatedLoops implements AutoCloseable {
         return open.size();
     }
 
-    /** Ensures that the timer runs. The timer stays on while calls follow each other, so that they need not wake it. */
+    /**
+     * Starts the timer that does a connection's I/O during a slow call, unless that timer is running. The timer keeps
+     * running while calls keep arriving, so that each call need not restart it.
+     */
     void watch() {
         if (!watching.get() && watching.compareAndSet(false, true)) {
             scheduleCheck();
@@ -164,7 +170,7 @@ public final class DedicatedLoops implements AutoCloseable {
             } else {
                 watching.set(false);
                 if (open.stream()
-                        .anyMatch(DedicatedLoop::isInCall)) { // a call that began just now did not restart the timer
+                        .anyMatch(DedicatedLoop::isInCall)) { // a call may have begun just before watching was cleared
                     watch();
                 }
             }

@@ -64,7 +64,10 @@ public final class AuthorizedSession implements Session {
                         + "; use a token for this database, or a user with a permission on /quorlite/sql/" + database);
     }
 
-    /** Throws, after rolling back any open transaction, if the client lacks the access with which that transaction began. */
+    /**
+     * Checks the client's current permissions. Rolls back and throws if the client has no access to the database, or
+     * has lost write access since the open transaction began.
+     */
     private void authorize() throws SessionException {
         SqlPermissions.Level level = permissions.on(database);
         if (!session.inTransaction()) {

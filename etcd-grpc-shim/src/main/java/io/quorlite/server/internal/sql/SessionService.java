@@ -41,7 +41,7 @@ public final class SessionService implements BindableService {
     private final Function<Throwable, Status> statusMapper;
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
-    /** Creates a service whose calls are not observed. */
+    /** Creates a service whose SQL calls are not reported to any {@code SqlObserver}. */
     public SessionService(
             SessionHost host,
             BooleanSupplier leading,

@@ -172,7 +172,7 @@ public record ClusterStatus(
      * @param code a stable identifier for scripts, starting with {@code W-}
      */
     public record Warning(String code, String text) {
-        /** The code of the warning that an arbiter's heap limits the cluster's keys. */
+        /** The code of the warning that an arbiter's heap size limits how many keys the cluster can store. */
         public static final String ARBITER_HEAP = "W-ARBITER-HEAP";
     }
 

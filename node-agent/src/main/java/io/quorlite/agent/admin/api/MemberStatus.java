@@ -88,12 +88,18 @@ public record MemberStatus(
         return "preferred".equals(leaderPreference);
     }
 
-    /** Returns the role for tables, in which a voting arbiter is called an arbiter. */
+    /**
+     * Returns the role as command output shows it: {@code arbiter} for an arbiter that votes, and the role followed by
+     * {@code (arbiter)} for any other arbiter.
+     */
     public String roleText() {
         return !isArbiter() ? role : isVoter() ? "arbiter" : role + " (arbiter)";
     }
 
-    /** Returns the client URLs for tables. An arbiter's URLs are omitted, because clients should not use them. */
+    /**
+     * Returns the client URLs as the tables in command output show them. An arbiter's URLs are omitted, because clients
+     * should not use them.
+     */
     public String clientUrlsText() {
         return isArbiter() ? "-" : String.join(",", clientUrls);
     }

@@ -30,7 +30,10 @@ public record NodeStatus(
         Resources resources) {
     public static final String KIND = "NodeStatus";
 
-    /** The status's format, and the cluster, member and process that it describes. */
+    /**
+     * The fields that identify a status response: its API version and kind, and the cluster, member and process that it
+     * describes.
+     */
     public record Identity(
             String apiVersion, String kind, String clusterId, String id, String name, String version, long pid)
             implements Inlined {

@@ -28,7 +28,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Gets a certificate from a node for a key that is generated here and never sent, and stores both in a directory. */
+/**
+ * Generates a private key locally, requests a certificate for it from a node, and stores the key and the certificate in
+ * a directory. The private key is never sent.
+ */
 public final class CertificateIssuance {
     private final AdminClient node;
     private final ExternalDirectory directory;
@@ -91,7 +94,10 @@ public final class CertificateIssuance {
                 : request(holder.name(), lifetime, serial(old));
     }
 
-    /** Returns whether the node's cluster was restored with the CA of the holder's cluster, and admits the holder. */
+    /**
+     * Returns whether the node's cluster admits {@code holder}, the identity in another cluster's certificate, after
+     * being restored with that other cluster's CA.
+     */
     private boolean isInherited(LeafIdentity holder) {
         String grant = InheritedClients.grantSerial(holder);
         return node.get("/v1/certs", CertificatesStatus.class, timeout).certificates().stream()

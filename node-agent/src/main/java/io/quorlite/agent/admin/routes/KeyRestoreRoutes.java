@@ -52,7 +52,10 @@ public final class KeyRestoreRoutes {
 
     private final Datastore store;
 
-    /** Bypasses the prefix quotas, which would otherwise reorder the writes or stop the restore halfway. */
+    /**
+     * The store client that writes the restored keys. It bypasses the prefix quotas, which would otherwise reorder the
+     * writes or stop the restore halfway.
+     */
     private final StoreClient writer;
 
     /** The request that writes keys. */

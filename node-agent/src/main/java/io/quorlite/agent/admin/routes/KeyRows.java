@@ -116,7 +116,7 @@ public final class KeyRows {
      * meanwhile.
      */
     private void requireReached(long revision) throws InterruptedException {
-        if (revision > store.revision()) { // this member may just be lagging
+        if (revision > store.revision()) { // this member may be lagging, so check the cluster's revision
             long newest = DatastoreWaits.awaitResult(store.checkLinearizable(), "reading the current revision");
             if (revision > newest) {
                 throw new AgentException(

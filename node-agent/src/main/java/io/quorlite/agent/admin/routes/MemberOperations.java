@@ -109,7 +109,7 @@ public final class MemberOperations {
         }
         Optional<Member> former = former(request.parameter("id"));
         if (former.isPresent()) {
-            return result(former.get(), "removed"); // a retry, for example after a lost response
+            return result(former.get(), "removed"); // already removed: the client retried, e.g. after a lost response
         }
         Member target = member(request.parameter("id"));
         long ownId = store.recentReplication().memberId();
@@ -306,7 +306,7 @@ public final class MemberOperations {
         }
         DatastoreWaits.awaitResult(
                 orders.transferLeadership(target == null ? 0 : target.id()), "transferring leadership");
-        AtomicLong leader = new AtomicLong(); // saved, because the leader may be unknown again later
+        AtomicLong leader = new AtomicLong(); // keeps the new leader's ID; a later lookup may find no leader
         DatastoreWaits.await("another node to become the leader", () -> {
             leader.set(leaderId());
             return leader.get() != 0 && leader.get() != from;
@@ -314,7 +314,10 @@ public final class MemberOperations {
         return new LeaderResult(name(from), name(leader.get()));
     }
 
-    /** Sets the leader domain. Does not wait for the transfer, which follows after a voter in that domain has been healthy for a while. */
+    /**
+     * Sets the failure domain in which the leader should run. Does not wait for the leadership transfer, which happens
+     * after a voter in that domain has been healthy for a while.
+     */
     Object leaderDomain(AdminRequest request) throws InterruptedException {
         String domain =
                 Objects.requireNonNullElse(request.body(LeaderDomain.class).domain(), "");

@@ -118,7 +118,10 @@ public final class QuotaRoutes {
         return records.stream().filter(record -> record.name().equals(name)).toList();
     }
 
-    /** Writes or deletes the quota's record, provided that the record is still {@code stored}, which may be empty. */
+    /**
+     * Writes the quota's system record, or deletes it if {@code value} is null. Fails if the record has changed since
+     * it was read as {@code stored}; an empty list means that the record did not exist.
+     */
     private void commit(PrefixQuota quota, List<SystemRecord> stored, @Nullable Bytes value)
             throws InterruptedException {
         long version = stored.isEmpty() ? 0 : stored.get(0).version();

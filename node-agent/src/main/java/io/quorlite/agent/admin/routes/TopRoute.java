@@ -74,7 +74,7 @@ public final class TopRoute {
                         ? CompletableFuture.completedFuture(report(node.name(), NodeUsage.of(node.name(), usage)))
                         : query(member))
                 .toList();
-        SpaceSurvey.Space scanned = space.recent(); // overlaps with the queries to the other nodes
+        SpaceSurvey.Space scanned = space.recent(); // runs while the queries to the other nodes are in flight
         return ClusterUsage.of(
                 reports.stream().map(CompletableFuture::join).toList(),
                 scanned,

@@ -88,7 +88,7 @@ public final class AdminServer implements AutoCloseable {
                     + " on this host");
             return;
         }
-        Files.deleteIfExists(socket); // left by an earlier process: this one holds the data directory lock
+        Files.deleteIfExists(socket); // any socket file is stale: this process holds the data directory lock
         bind(EpollServerDomainSocketChannel.class, new DomainSocketAddress(socket.toFile()), null, channel -> {});
         Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw----"));
     }

@@ -30,7 +30,8 @@ final class FileReply {
             head.headers().set(HttpHeaderNames.CONTENT_LENGTH, file.size());
             head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             var unused = ctx.write(head);
-            // a stream advances the channel's position, from which the store can tell that the download is alive
+            // ChunkedNioStream advances the file channel's position, which shows the store that the download is making
+            // progress
             ChunkedNioStream content = new ChunkedNioStream(file.position(0), CHUNK_BYTES);
             var unusedEnd = ctx.writeAndFlush(new HttpChunkedInput(content))
                     .addListener(done -> close(file))

@@ -185,7 +185,7 @@ final class ClusterSummary {
     private static List<String> dependable(
             List<MemberStatus> voters, List<KnownMember> known, Map<Long, MemberResponse> responses, NodeStatus local) {
         if (local.leaderId() == null || local.alarms().contains("CORRUPT" + UNTIL_DISARMED)) {
-            return List.of(); // no member accepts a write
+            return List.of(); // without a leader or with a CORRUPT alarm, all writes are rejected
         }
         Set<String> corrupt = known.stream()
                 .filter(KnownMember::damaged)
@@ -497,8 +497,9 @@ final class ClusterSummary {
                 .filter(member -> member.state().equals("down"))
                 .map(MemberStatus::name)
                 .toList();
-        boolean onlyHere =
-                anyMemberLeads && PartialFailures.stall(local) != null; // a stall may hide the leader from this node
+        boolean onlyHere = anyMemberLeads
+                && PartialFailures.stall(local)
+                        != null; // a stall on this node may hide an existing leader from this node
         if (!quorum.holds() || (local.leaderId() == null && !onlyHere)) {
             return noLeader(members, quorum) + (partialFailure == null ? "" : " " + partialFailure + ".");
         }

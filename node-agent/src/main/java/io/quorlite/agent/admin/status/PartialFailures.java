@@ -29,7 +29,10 @@ final class PartialFailures {
                 .orElse(null);
     }
 
-    /** Returns the description of a stalled disk or apply thread, which explains the other members' problems, or null. */
+    /**
+     * Returns the description of the first stalled disk, stalled apply thread or history conflict that any member
+     * reports, or null if there is none. Such a fault explains the other members' problems.
+     */
     @Nullable String cause() {
         return statuses.stream()
                 .sorted(Comparator.comparing(NodeStatus::name))

@@ -65,7 +65,10 @@ final class BackupJson {
     /** A file in a list of backups. */
     sealed interface Listed {}
 
-    /** @param contents null for an uncompressed backup in S3, whose metadata needs a download */
+    /**
+     * @param contents the backup's metadata; null for an uncompressed backup in S3, which would have to be downloaded
+     *     to read the metadata
+     */
     record Usable(String file, @Nullable Contents contents, boolean encrypted, long storedBytes, boolean includesCa)
             implements Listed {}
 

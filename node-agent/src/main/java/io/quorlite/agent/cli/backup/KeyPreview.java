@@ -40,7 +40,7 @@ record KeyPreview(
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private interface CurrentKeys {
-        /** Opens the keys that the restore replaces, or returns null if there are none. */
+        /** Opens the current keys, which the restore would replace. Returns null if there are none. */
         @Nullable KeyVersions open() throws IOException;
     }
 

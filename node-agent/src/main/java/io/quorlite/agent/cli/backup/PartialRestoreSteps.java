@@ -283,7 +283,7 @@ final class PartialRestoreSteps {
     }
 
     private String undoHint(String file) {
-        // the path comes last, so that the node's options are not inserted into it
+        // append the path after calling hint(), which could otherwise insert options such as --data-dir into the path
         return command.hint("To undo this restore: node-agent restore") + " --undo " + Suggestion.quoted(file);
     }
 

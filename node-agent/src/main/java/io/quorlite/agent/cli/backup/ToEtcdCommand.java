@@ -11,10 +11,13 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code recover to-etcd}: gives the data directory of a stopped {@code etcd} command back to etcd. */
+/**
+ * {@code recover to-etcd}: prepares a data directory that Quorlite's {@code etcd} command has used, so that the
+ * original etcd can run on it again. The node must be stopped.
+ */
 @Command(name = "to-etcd")
 final class ToEtcdCommand extends AgentCommand {
-    /** The data with which etcd continues. */
+    /** The data that etcd starts with: the data from before Quorlite took over the directory, or the current data. */
     enum Data {
         TAKEOVER,
         CURRENT

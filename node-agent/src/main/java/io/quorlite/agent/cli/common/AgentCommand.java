@@ -52,7 +52,10 @@ public abstract class AgentCommand implements Callable<Integer> {
         return true;
     }
 
-    /** Returns a text whose suggested commands have the name and the node options that the user typed. */
+    /**
+     * Returns {@code text} with each suggested command adapted to the user's command line: the command gets the program
+     * name that the user typed, and options such as {@code --data-dir} or {@code --endpoint}.
+     */
     public String hint(String text) {
         return SuggestedCommands.withNodeOptions(text, global, false);
     }

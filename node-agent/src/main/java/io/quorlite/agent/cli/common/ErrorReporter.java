@@ -21,7 +21,7 @@ public final class ErrorReporter {
     public static int report(Exception failure, GlobalOptions options, boolean joining, PrintWriter err) {
         AgentException plain = ErrorTranslator.toAgentException(failure);
         String message = String.valueOf(plain.getMessage());
-        boolean quotesData = plain.code().equals("SQL"); // SQLite's messages may contain names and values
+        boolean quotesData = plain.code().equals("SQL"); // SQL errors may quote user data, which must not be rewritten
         AgentException error = new AgentException(
                 plain.exitCode(),
                 plain.code(),

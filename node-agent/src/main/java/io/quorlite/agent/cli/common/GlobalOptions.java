@@ -57,7 +57,7 @@ public final class GlobalOptions {
     @Option(names = "--yes", description = "Skip confirmation prompts.")
     public boolean yes;
 
-    /** The words of the command line, which a message may quote. */
+    /** The arguments that the user typed. Error messages may quote them. */
     List<String> arguments = List.of();
 
     /**

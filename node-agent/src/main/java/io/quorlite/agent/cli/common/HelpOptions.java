@@ -6,7 +6,10 @@ import picocli.CommandLine.Option;
 /** The options with which every command prints its help or the version instead of running. */
 @Command(versionProvider = VersionProvider.class)
 public final class HelpOptions {
-    /** The option that requests the full help. It is a name of {@code --help}, because picocli allows one help option. */
+    /**
+     * The option that requests the full help. It is declared as an alias of {@code --help}, because picocli allows only
+     * one help option.
+     */
     public static final String ALL = "--help-all";
 
     @Option(

@@ -55,7 +55,8 @@ public final class S3Options {
     public S3Settings settings(AgentCommand command) {
         DataFolder folder = command.folder();
         Path file = folder.config();
-        // another user's node must not keep this user from reading a backup
+        // ignore an unreadable configuration file, such as that of another user's node, so that this user can still
+        // read a backup
         Path readable = Files.isReadable(file) || Files.notExists(file) ? file : Path.of("/dev/null");
         S3Settings node =
                 S3Settings.of(known(folder, Configuration.load(Map.of(), System.getenv(), readable)), folder.root());
@@ -71,9 +72,9 @@ public final class S3Options {
     }
 
     /**
-     * Applies the last known cluster-wide settings of the continuous backup to the node's configuration. Skips that if
-     * the node sets its own S3 endpoint but no continuous backup target, because the endpoint may be for scheduled
-     * backups.
+     * Applies the last known cluster-wide settings of the continuous backup to the node's configuration. Returns the
+     * configuration unchanged if the node sets its own S3 endpoint but no continuous backup target, because the
+     * endpoint may be for scheduled backups.
      */
     private static Configuration known(DataFolder folder, Configuration own) {
         return own.text(SettingKey.BACKUP_S3_ENDPOINT).isBlank()

@@ -17,7 +17,7 @@ public final class SourceProgress implements BackupOpener.Listener {
 
     public SourceProgress(AgentCommand command) {
         err = command.err();
-        // standard error of a command with JSON output holds no progress
+        // print no progress with JSON or YAML output
         lines = new ProgressLines(command.global.output.isMachine() ? OutputForm.QUIET : command.global.output, err);
     }
 

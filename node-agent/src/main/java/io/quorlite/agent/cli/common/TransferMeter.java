@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Estimates a transfer's rate and remaining time from its recent progress, and formats them. Reads no clock. Not thread-safe. */
 final class TransferMeter {
-    /** The cells of the bar. With this number, the longest line of {@code join} fits into 80 columns. */
+    /**
+     * The width of the progress bar, in characters. At this width, the longest progress line of {@code join} fits into
+     * 80 columns.
+     */
     private static final int BAR_CELLS = 18;
 
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -18,7 +21,10 @@ final class TransferMeter {
 
     private record Sample(long bytes, long nanos) {}
 
-    /** The moments at which the byte count grew, oldest first: at most one per second of the window. The last two stay, however old. */
+    /**
+     * Samples of the transferred byte count, taken when the count grew, oldest first. There is at most one per second
+     * within {@code WINDOW_NANOS}; the last two are kept even if they are older.
+     */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
     private Sample lastChange = new Sample(0, 0);
@@ -58,7 +64,10 @@ final class TransferMeter {
         return lastChange.bytes() >= totalBytes ? parts : parts * lastChange.bytes() / totalBytes;
     }
 
-    /** Returns text such as {@code 12.0 MB / 40.0 MB  2.0 MB/s  ETA 14 s}. Omits the estimates until they cover a second. */
+    /**
+     * Returns text such as {@code 12.0 MB / 40.0 MB 2.0 MB/s ETA 14 s}. Omits the rate and the ETA until the samples
+     * span at least one second.
+     */
     String figures() {
         String sizes = Sizes.format(lastChange.bytes()) + " / " + Sizes.format(totalBytes);
         long idleNanos = nowNanos - lastChange.nanos();

@@ -119,7 +119,10 @@ public record ClusterDatabase(java.sql.Connection connection) implements Databas
                 .databases();
     }
 
-    /** Runs the task in the open transaction, or else in a read-only one, whose results have no size limit. */
+    /**
+     * Runs the task in the open transaction. If none is open, uses a new read-only transaction, in which results have
+     * no size limit.
+     */
     @Override
     public void readConsistently(Reading task) throws SQLException {
         if (connection.unwrap(Session.class).inTransaction()) {

@@ -43,7 +43,7 @@ public final class DatabaseCommands {
 
     record Exported(String database, String file) {}
 
-    /** Describes a database by its row counts, given by table name. */
+    /** Returns a summary such as "2 tables, 300 rows", given the number of rows in each table. */
     public static String summary(Map<String, Long> tables) {
         long rows = tables.values().stream().mapToLong(Long::longValue).sum();
         return String.format(

@@ -93,8 +93,8 @@ public final class SqlCommand extends AgentCommand {
     final BackupSource backupSource = new BackupSource();
 
     /**
-     * Makes {@code sql token} open the database named "token", as in release 0.2, unless a sub-command or a help option
-     * follows.
+     * Makes {@code sql token} open the database named "token", as in release 0.2, unless {@code token} is followed by
+     * one of its subcommands or by a help option.
      */
     public static void allowDatabaseNamedToken(CommandLine root, List<String> words) {
         int next = words.indexOf("token") + 1;

@@ -19,7 +19,7 @@ record CommandSyntax(CommandSpec command) {
     private static final List<String> GENERAL =
             List.of("--output", "--timeout", "--yes", "--verbose", "--no-color", "--version", "--help");
 
-    /** @param folded whether {@code --help} only names the arguments */
+    /** @param folded whether {@code --help} lists only the names of the arguments, without their descriptions */
     record Section(String heading, List<? extends ArgSpec> arguments, boolean folded) {}
 
     /** Returns a synopsis that spells out only the required options and the parameters. */
@@ -44,7 +44,10 @@ record CommandSyntax(CommandSpec command) {
                 .toList();
     }
 
-    /** Returns the parameters, and the options that are not {@linkplain #shared shared}. No section is empty. */
+    /**
+     * Returns the help sections for this command's positional parameters and for its options that are not
+     * {@linkplain #shared shared} with other commands. Omits empty sections.
+     */
     List<Section> own() {
         List<Section> groups = HelpTopic.of(command).groups().stream()
                 .map(group -> new Section(group.heading(), named(group.options()), group.folded()))
@@ -57,7 +60,10 @@ record CommandSyntax(CommandSpec command) {
         return withArguments(Stream.concat(first, groups.stream()));
     }
 
-    /** Returns the groups of options that are the same for every command that has them. No section is empty. */
+    /**
+     * Returns the help sections for the option groups that several commands share, such as the S3 options. Omits empty
+     * sections.
+     */
     List<Section> shared() {
         Stream<OptionSpec> s3 =
                 command.options().stream().filter(option -> option.longestName().startsWith("--s3-"));
@@ -71,7 +77,7 @@ record CommandSyntax(CommandSpec command) {
                 new Section("General options", named(GENERAL), true)));
     }
 
-    /** Returns an argument as a table lists it, such as {@code -f, --file FILE}. */
+    /** Returns the label of an option or parameter in the help's tables, such as {@code -f, --file FILE}. */
     static String label(ArgSpec argument) {
         if (!(argument instanceof OptionSpec option)) {
             return argument.paramLabel();

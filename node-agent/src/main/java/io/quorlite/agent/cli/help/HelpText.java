@@ -67,7 +67,10 @@ public final class HelpText {
         return String.join("\n", lines);
     }
 
-    /** Groups the subcommands under headings. The task of a top-level command follows from its package. */
+    /**
+     * Groups the subcommands under headings. The heading of a top-level command is determined by the command's Java
+     * package.
+     */
     static Map<String, List<CommandSpec>> commandsByTask(CommandSpec parent) {
         return new CommandSyntax(parent)
                 .subcommands().stream()
@@ -126,7 +129,10 @@ public final class HelpText {
         return wrap("  " + label + " ".repeat(width - label.length() + 2), text);
     }
 
-    /** Returns the prefix and the text, whose further lines are indented by the length of the prefix. */
+    /**
+     * Returns {@code prefix} followed by {@code text}, wrapped to the help's width. Continuation lines are indented by
+     * the length of the prefix.
+     */
     private static String wrap(String prefix, String text) {
         List<String> lines = new ArrayList<>();
         String rest = text;

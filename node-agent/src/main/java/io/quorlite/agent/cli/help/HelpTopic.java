@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * A command's entry in the resource {@code commands.txt}, which describes its own format.
+ * The help text of one command, read from the resource {@code commands.txt}. That file also documents its format.
  *
  * @param summary one sentence that says what the command does
  * @param details the paragraphs that only {@code --help-all} and the reference page show
@@ -24,7 +24,7 @@ public record HelpTopic(String summary, List<String> details, List<Example> exam
     /** @param arguments the shell command after the program's name */
     public record Example(String arguments, String purpose) {}
 
-    /** @param folded whether {@code --help} only names the options */
+    /** @param folded whether {@code --help} lists only the names of the options, without their descriptions */
     record Group(String heading, List<String> options, boolean folded) {}
 
     /**

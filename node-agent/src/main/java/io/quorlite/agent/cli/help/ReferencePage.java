@@ -42,7 +42,7 @@ public final class ReferencePage {
         List<String> blocks = new ArrayList<>(List.of(INTRODUCTION));
         HelpText.commandsByTask(root).forEach((task, commands) -> blocks.add("**" + task + ":** " + links(commands)));
         blocks.add(GLOBAL_OPTIONS);
-        // restore accepts all groups of shared options
+        // take the shared option groups from the restore command, because it has all of them
         CommandSpec restore =
                 Objects.requireNonNull(root.subcommands().get("restore")).getCommandSpec();
         for (Section section : new CommandSyntax(restore).shared()) {

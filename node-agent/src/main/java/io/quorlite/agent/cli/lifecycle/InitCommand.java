@@ -61,7 +61,10 @@ public final class InitCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** Chooses a new node's settings, has the user confirm a doubtful address, and runs the host checks. */
+    /**
+     * Chooses a new node's settings and runs the host checks. If there is a warning about the advertised address, asks
+     * the user to confirm the address first.
+     */
     static NodeSetup checkedSetup(
             AgentCommand command, DataFolder folder, ConfigOptions options, ProgressLines progress) throws IOException {
         NodeSetup setup = NodeSetup.of(folder, options.given(command));

@@ -93,7 +93,10 @@ public final class MonitoringCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        /** Issues Prometheus's certificate, or renews it if it is due. */
+        /**
+         * Issues the client certificate with which Prometheus scrapes the nodes, or renews an existing certificate that
+         * is due for renewal.
+         */
         private Outcome provide(AdminClient node, ExternalDirectory own) throws IOException, CertificateException {
             CertificateIssuance issuance = new CertificateIssuance(node, own, timeout(CALL));
             if (own.isEmpty()) {

@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Formats the tables of {@code top}. The numbers come first, so that names of any length and script keep them aligned. */
+/**
+ * Formats the tables of {@code top}. The numeric columns precede the names, so that long or non-Latin names cannot
+ * misalign the numbers.
+ */
 final class TopTables {
     private static final int NAME_CHARS_MAX = 100;
     private static final String TRAFFIC = "%9s %9s %9s %9s  %s\n";
@@ -123,8 +126,8 @@ final class TopTables {
     }
 
     /**
-     * Returns a row's label. A key prefix is followed by its Kubernetes resource, unless the prefix ends with it. A
-     * namespace is followed by its API server if there are several.
+     * Returns a row's label. For a key prefix, appends the Kubernetes resource name unless the prefix already ends with
+     * that name. For a namespace, appends the API server if several API servers use the cluster.
      */
     private String label(String name, @Nullable String resource, @Nullable String apiServer) {
         if (resource != null) {

@@ -37,7 +37,7 @@ public final class Output {
                 Stream.of(parts).map(part -> Json.tree(part).getAsJsonObject()).toList());
     }
 
-    /** Writes a node's JSON response in the requested format, with the fields that this release does not know. */
+    /** Writes a node's JSON response in the requested format, including any fields that this release does not know. */
     public static void reply(PrintWriter out, OutputForm form, String kind, String reply) {
         print(out, form, kind, List.of(Json.read(reply, JsonObject.class)));
     }

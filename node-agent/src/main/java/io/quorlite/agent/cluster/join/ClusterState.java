@@ -15,7 +15,9 @@ public interface ClusterState {
     /** Returns the size of the data that a joining node will receive, in bytes. */
     long databaseBytes();
 
-    /** Returns the number of bytes that this member has sent to another since it started. */
+    /**
+     * Returns the number of bytes that this member has sent to the member {@code memberId} since this member started.
+     */
     default long sentBytes(long memberId) {
         return 0;
     }

@@ -164,7 +164,10 @@ final class Endpoints {
         }
     }
 
-    /** Returns whether the endpoint may have closed the connection. False if the endpoint timed out or accepted no connection. */
+    /**
+     * Returns whether a failed connection attempt may mean that the endpoint accepted the connection and then closed
+     * it. Returns false if the attempt timed out or the connection was never established.
+     */
     private static boolean wasClosed(Exception failure) {
         return failure instanceof SSLException
                 || (failure instanceof SocketException

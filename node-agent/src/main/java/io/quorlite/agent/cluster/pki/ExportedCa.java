@@ -121,7 +121,8 @@ public final class ExportedCa {
         try {
             document = GSON.fromJson(new String(exported, StandardCharsets.UTF_8), Document.class);
         } catch (JsonParseException e) {
-            throw new CertificateException("its description is malformed"); // the cause could quote a private key
+            throw new CertificateException(
+                    "its description is malformed"); // omit the cause, whose message could quote a private key
         }
         if (document == null || document.format() != FORMAT) {
             throw new CertificateException("it has a format that this release cannot read");

@@ -30,15 +30,20 @@ public final class ExternalCertificates {
         this.records = records;
     }
 
-    /** The state of an external certificate. If several apply, the first one counts. */
+    /**
+     * The state of an external certificate. If several states apply, the certificate has the one that is declared
+     * first.
+     */
     public enum State {
         REVOKED,
-        /** A renewal has issued a successor. The certificate itself works until it expires. */
+        /**
+         * The certificate has been renewed, so a newer one exists. The old certificate still works until it expires.
+         */
         REPLACED,
         EXPIRED,
-        /** A CA rotation has dropped the issuer. */
+        /** The CA that issued the certificate is no longer trusted, because a CA rotation has removed it. */
         UNTRUSTED,
-        /** The CA rotation in progress will drop the issuer. */
+        /** The CA that issued the certificate will no longer be trusted after the CA rotation in progress. */
         ROTATING,
         /** Less than a third of the lifetime and less than 30 days are left. */
         EXPIRING,

@@ -77,7 +77,7 @@ public final class ExternalDirectory {
     /**
      * Checks that the directory is missing or has no other files than this certificate's.
      *
-     * @throws AgentException if it has others, as a node's {@code pki/} has
+     * @throws AgentException if the directory contains other files, as a node's {@code pki/} directory does
      */
     public void requireDedicated() throws IOException {
         if (!Files.exists(directory)) {
@@ -103,7 +103,8 @@ public final class ExternalDirectory {
     }
 
     private boolean isOwn(Path entry) {
-        String name = entry.toString().replaceFirst("\\.next(\\.new)?$", ""); // .new is DurableFile's temporary file
+        String name = entry.toString()
+                .replaceFirst("\\.next(\\.new)?$", ""); // DurableFile adds .new to the names of its temporary files
         return Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)
                 && files().stream().anyMatch(file -> file.toString().equals(name));
     }
@@ -137,7 +138,10 @@ public final class ExternalDirectory {
         }
     }
 
-    /** Stages the key. Call this before requesting the certificate, to check that the directory is writable. */
+    /**
+     * Writes the new private key to a staging file with the suffix {@code .next}. Call this before requesting the
+     * certificate, to check that the directory is writable.
+     */
     public void stage(PrivateKey key) throws IOException {
         if (!Files.exists(directory)) {
             Files.createDirectories(directory.toAbsolutePath().resolveSibling(""));

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Issues {@linkplain ExternalCertificates external certificates}. Thread-safe. */
 public final class ExternalIssuer {
-    /** The limit of unexpired external certificates, revoked and replaced ones included. Every member holds the list in memory. */
+    /**
+     * The maximum number of unexpired certificates from {@code certs issue}, including revoked and replaced ones. Every
+     * member holds the list in memory.
+     */
     static final int UNEXPIRED_MAX = 1_000;
 
     private final PkiDirectory directory;
@@ -78,7 +81,10 @@ public final class ExternalIssuer {
                 CaRotation.leavingCa(records).equals(Optional.of(issued.issuer())));
     }
 
-    /** Returns the certificate's record, which is gone if the certificate expired long ago. */
+    /**
+     * Returns the record of the certificate that is being renewed. Returns empty if there is no record, as for a
+     * certificate that expired long ago.
+     */
     private Optional<IssuedCertificate> predecessor(String serial) {
         ExternalCertificates external = new ExternalCertificates(records);
         if (external.isRevoked(serial)) {
@@ -107,7 +113,10 @@ public final class ExternalIssuer {
         }
     }
 
-    /** Returns the new CA as soon as all members trust it during a rotation, and otherwise the signing CA. */
+    /**
+     * Returns the CA that issues external certificates: normally the signing CA, but during a CA rotation the new CA as
+     * soon as all members trust it.
+     */
     private ClusterCa issuer(Instant now) throws IOException, CertificateException {
         CaRecords authorities = new CaRecords(records);
         Optional<SpkiPin> pin = CaRotation.issuerDuringGrace(records).or(authorities::signingPin);

@@ -32,12 +32,18 @@ public final class InheritedClients {
         this.clock = clock;
     }
 
-    /** Extends the etcd port's check to inherited clients. */
+    /**
+     * Returns a certificate check for the etcd port that also accepts the clients of the cluster from which this
+     * cluster was restored.
+     */
     public CertificateCheck etcd(CertificateCheck regular) {
         return (certificate, memberId) -> refusal(regular, ClientCheck::etcd, certificate);
     }
 
-    /** Extends the admin port's check to inherited admins and monitoring systems. */
+    /**
+     * Returns a certificate check for the admin port that also accepts the admins and monitoring systems of the cluster
+     * from which this cluster was restored.
+     */
     public CertificateCheck admin(CertificateCheck regular) {
         return (certificate, memberId) -> refusal(regular, ClientCheck::admin, certificate);
     }
@@ -57,8 +63,9 @@ public final class InheritedClients {
         if (records.get(IssuedCertificate.RECORDS + grant).isEmpty()) {
             return refusal;
         }
-        // A grant for an admin from 'certs issue' may have the same name as the old nodes' admin certificates. Those
-        // must be rejected, and can be recognized because they have no record in this cluster.
+        // An admin certificate from 'certs issue' may have the same name as the admin certificates in the old nodes'
+        // data directories, so its grant would match those too. Reject the old nodes' certificates, which have no
+        // record in this cluster.
         if (hasNameOfNodeAdmin(holder.role().label(), holder.name())
                 && records.get(IssuedCertificate.RECORDS + DenyList.serial(certificate))
                         .isEmpty()) {
@@ -74,7 +81,10 @@ public final class InheritedClients {
         return records.get(DenyList.RECORDS + serial).isPresent();
     }
 
-    /** Returns whether a restored cluster may accept this certificate, which excludes the nodes' own credentials. */
+    /**
+     * Returns whether a cluster that is restored from a backup may accept this certificate. Returns false for node
+     * certificates and for the admin certificates in the nodes' data directories.
+     */
     static boolean isInheritable(IssuedCertificate issued) {
         boolean adminOfNode =
                 hasNameOfNodeAdmin(issued.role(), issued.name()) && issued.external() == null && !isGrant(issued);
@@ -89,7 +99,10 @@ public final class InheritedClients {
         return issued.serial().startsWith(GRANT);
     }
 
-    /** Returns the grant for the holder of a certificate of the cluster {@code clusterId}. */
+    /**
+     * Returns the record (a grant) that lets a certificate holder of the old cluster {@code clusterId} connect to the
+     * restored cluster.
+     */
     static IssuedCertificate grant(
             long clusterId, IssuedCertificate issued, SpkiPin issuer, Instant notBefore, Instant notAfter) {
         return new IssuedCertificate(

@@ -133,8 +133,8 @@ public final class LeafCertificates {
     }
 
     /**
-     * Returns whether a node certificate names all of {@code hosts}, and no host that a new certificate would lack.
-     * Always true for other roles.
+     * Returns whether a node certificate's host names are up to date: they include all of {@code hosts}, and none that
+     * a newly issued certificate would omit. Always true for other roles.
      */
     static boolean hasHosts(X509Certificate certificate, List<String> hosts) {
         LeafIdentity holder = LeafIdentity.of(certificate).orElse(null);

@@ -149,7 +149,7 @@ public final class NodeSecurity implements AutoCloseable {
         issue(records, kek, LeafIdentity.client(self.clusterId(), CLIENT), self, settings);
         issue(records, kek, LeafIdentity.admin(self.clusterId(), ADMIN), self, settings);
         present(issue(
-                records, kek, self, self, settings)); // last: the node certificate marks the directory as complete
+                records, kek, self, self, settings)); // issued last, because it marks the pki directory as complete
         LOG.info(
                 "cluster {} uses the CA {}",
                 LeafIdentity.hex(self.clusterId()),

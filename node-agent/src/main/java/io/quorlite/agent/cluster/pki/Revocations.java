@@ -105,7 +105,10 @@ public final class Revocations {
         return isRevoked(certificate.serial()) ? List.of() : List.of(of(certificate, reason));
     }
 
-    /** Returns the matching certificates that are not revoked, and unexpired or external, newest first. */
+    /**
+     * Returns the unrevoked certificates that match {@code among}, newest first. Expired certificates are included only
+     * if {@code certs issue} created them.
+     */
     private Stream<IssuedCertificate> validCertificates(Predicate<IssuedCertificate> among) {
         Instant now = clock.instant();
         return new CaRecords(records)

@@ -48,7 +48,8 @@ public final class AddressChange {
             Member self = directory.identity().self();
             PeerAddress own = addresses.get(self.id());
             if (own != null) {
-                // first, because it recognizes the node's own listen addresses by the host that the next step replaces
+                // call moveSelf first: it recognizes the node's own listen addresses by the old host, which
+                // directory.move replaces
                 moveSelf(folder, self.peerAddress(), own);
             }
             directory.move(addresses);
@@ -115,12 +116,13 @@ public final class AddressChange {
     /** Changes the settings and the self-signed certificates that name this node's own address. */
     private static void moveSelf(DataFolder folder, PeerAddress from, PeerAddress to) throws IOException {
         for (String side : List.of("client", "peer")) {
-            // the next start creates the certificate of --auto-tls or --peer-auto-tls for the new listen URLs
+            // delete the self-signed certificate of --auto-tls or --peer-auto-tls; the next start creates one for the
+            // new listen URLs
             DurableFile.delete(folder.selfSigned(side).resolve("cert.pem"));
         }
         Configuration config = Configuration.load(Map.of(), Map.of(), folder.config());
         if (!config.isSecured()) {
-            return; // the node's addresses are in the flags of its launcher
+            return; // this node gets its addresses from command-line flags instead
         }
         String listenHost = NodeSetup.listenHost(to.host());
         Function<PeerAddress, String> moved = listen -> listen.host().equals(from.host()) ? listenHost : listen.host();

@@ -110,7 +110,9 @@ final class UpgradeCoordinator {
                     return Optional.of(ANOTHER + CHANGED);
                 }
                 Optional<String> obstacle = Readiness.obstacle(
-                        status(), UpgradeCoordinator::acceptsConnections); // check again while holding the lock
+                        status(),
+                        UpgradeCoordinator
+                                ::acceptsConnections); // recheck the cluster's health, now that the lock is held
                 if (obstacle.isPresent()) {
                     upgradeLock.release();
                 }

@@ -47,7 +47,8 @@ public record UpgradeStatus(State state, String text, String next) {
                 .flatMap(Optional::stream)
                 .max(Release::compareTo)
                 .orElse(cluster);
-        // An unfinished upgrade stays the goal, because the next upgrade cannot start before it is finalized.
+        // If an upgrade is not finalized yet, its version remains the target even if this binary is newer, because the
+        // next upgrade cannot start until then.
         boolean unfinished = newest.compareTo(cluster) > 0;
         Release goal = Release.of(binaryVersion)
                 .filter(own -> !unfinished && own.compareTo(newest) > 0)

@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backups in one directory or S3 prefix, described without reading their content. Of an S3 object, only the header
- * is downloaded.
+ * A listing of the backups in one directory or S3 prefix. It reads only the backups' metadata; for an S3 object, it
+ * downloads only the header.
  */
 public final class BackupCatalog implements AutoCloseable {
     /** The start of the default name of a manual backup. */
@@ -37,7 +37,10 @@ public final class BackupCatalog implements AutoCloseable {
     /** The start of the default name of a backup in the format of etcd. */
     public static final String ETCD_PREFIX = "etcd-snapshot-";
 
-    /** The most objects whose header one listing reads; twice the most backups that a schedule keeps. */
+    /**
+     * The maximum number of S3 objects whose headers one listing reads. It is twice the largest number of backups that
+     * a schedule may retain.
+     */
     private static final int HEADERS_MAX = 2 * BackupSettings.KEEP_MAX;
 
     /**
@@ -51,7 +54,7 @@ public final class BackupCatalog implements AutoCloseable {
     private final @Nullable Path directory; // null for S3
 
     /**
-     * A file or object that is, or was, a backup.
+     * A backup file or S3 object, which may be corrupt or otherwise unusable.
      *
      * @param location the path or URL
      * @param backup null if there is a problem, and for an uncompressed backup in S3, which has no header

@@ -96,7 +96,7 @@ public final class NodeKeys implements KeyVersions {
         while (next <= upTo) {
             KeyPage page = page(
                     KeyRows.CHANGES + "?prefix=" + encoded(prefix) + "&from=" + next + "&skip=" + skip + "&to=" + upTo);
-            visitor.checkCancelled(); // even on an empty page
+            visitor.checkCancelled(); // check for cancellation even if the page is empty
             for (KeyValue kv : page.rows()) {
                 visitor.version(kv);
             }

@@ -59,7 +59,7 @@ public final class SortedKeys implements AutoCloseable {
      */
     public static SortedKeys open(Function<SQLException, RuntimeException> failure) {
         SQLiteConfig config = new SQLiteConfig();
-        config.setGetGeneratedKeys(false); // the driver would run a query after each insert
+        config.setGetGeneratedKeys(false); // otherwise the driver runs an extra query after each insert
         try {
             return new SortedKeys(config.createConnection(PRIVATE), failure);
         } catch (SQLException e) {
@@ -169,7 +169,10 @@ public final class SortedKeys implements AutoCloseable {
         return bytes == null ? Bytes.EMPTY : Bytes.wrap(bytes);
     }
 
-    /** Returns the temporary database, for work tables that can be as large as the keys. */
+    /**
+     * Returns the connection to the temporary database, in which callers can create their own tables for data that is
+     * as large as the key set.
+     */
     public Connection connection() {
         return connection;
     }

@@ -200,8 +200,9 @@ public final class CopyTarget implements AutoCloseable {
         boolean first = fields.length > 1 && fields[1].equals("0") && marker.version() == 1;
         long stored = fields.length > 2 && fields[2].matches("\\d{1,18}")
                 ? Long.parseLong(fields[2])
-                : 0; // release 0.2 did not store this revision in the marker key
-        // the transaction that created the marker key checked that no other client's keys exist
+                : 0; // release 0.2's marker key has no ownThrough field
+        // If the marker key is unchanged since its creation, use its revision: the transaction that created it checked
+        // that no other client's keys exist.
         ownThrough = first ? marker.modRevision() : stored;
         committed(marker.modRevision());
     }

@@ -69,7 +69,7 @@ public final class EtcdConnection implements AutoCloseable {
     private final RecentLeases ttlSeconds = new RecentLeases();
     private @Nullable String name;
     private final @Nullable EtcdLogin login;
-    private volatile @Nullable String token; // LeaseRenewals reads it on its own thread
+    private volatile @Nullable String token; // the auth token; the lease renewal thread also reads it
 
     private EtcdConnection(
             String address, ManagedChannel channel, @Nullable EventLoopGroup unixLoop, @Nullable EtcdLogin login) {
@@ -228,7 +228,7 @@ public final class EtcdConnection implements AutoCloseable {
         return LeaseGrpc.newBlockingStub(authenticated()).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Opens a keep-alive stream. Any thread may call it. */
+    /** Opens a lease keep-alive stream. Any thread may call this method. */
     StreamObserver<LeaseKeepAliveRequest> keepAlives(StreamObserver<LeaseKeepAliveResponse> responses) {
         return LeaseGrpc.newStub(authenticated())
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
@@ -244,7 +244,7 @@ public final class EtcdConnection implements AutoCloseable {
             return known;
         }
         LeaseTimeToLiveResponse response = timeToLive(lease);
-        if (response.getTTL() < 0) { // a live lease reports 0 in its last second
+        if (response.getTTL() < 0) { // not <= 0: a live lease reports TTL 0 in its last second
             return 0;
         }
         ttlSeconds.put(lease, response.getGrantedTTL());
@@ -276,7 +276,10 @@ public final class EtcdConnection implements AutoCloseable {
         return Bytes.wrap(bytes.toByteArray());
     }
 
-    /** Converts a key of a response. Kine reports a TTL as the lease, and may report the version of a live key as 0. */
+    /**
+     * Converts a key-value pair from a Range response. Corrects two quirks of kine, which reports a TTL in place of the
+     * lease ID, and may report the version of a live key as 0.
+     */
     KeyValue keyValue(io.quorlite.etcd.proto.kv.KeyValue found) {
         Bytes key = bytes(found.getKey());
         long lease = isKine() ? KineLeases.id(found.getLease(), key) : found.getLease();

@@ -12,7 +12,7 @@ final class KineLeases {
     private KineLeases() {}
 
     static long id(long seconds, Bytes key) {
-        int hash = EtcdConnection.bytes(key).hashCode(); // must not change: a resumed copy compares lease IDs
+        int hash = EtcdConnection.bytes(key).hashCode(); // keep this hash stable: a resumed copy compares lease IDs
         return seconds <= 0 ? 0 : seconds * GROUPS + Math.floorMod(hash, GROUPS);
     }
 

@@ -64,7 +64,10 @@ final class LeaseRenewals implements AutoCloseable {
         stream.onCompleted();
     }
 
-    /** Ignores responses and errors. The copy itself notices a lease that has expired. */
+    /**
+     * A stream observer that ignores keep-alive responses and errors. The import or export detects an expired lease
+     * without them.
+     */
     private static final class Discarding implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
         public void onNext(LeaseKeepAliveResponse response) {}

@@ -86,7 +86,7 @@ public record BackupContinuation(
             return off("the node cannot read the passphrase from " + passphrase + " again");
         }
         SharedSettings stored = source.result.settings();
-        // the node's own settings are newer than those of the restored point
+        // use the backup's settings only as defaults: the node's own settings are newer than the restored point
         FROM_BACKUP.stream()
                 .filter(key -> stored.values().containsKey(key.path()))
                 .forEach(key -> settings.putIfAbsent(key, stored.text(key)));

@@ -70,7 +70,7 @@ public record BackupOpener(
                 if (!isDenied(e)) {
                     throw e;
                 }
-                denied = e; // credentials for PREFIX/* cannot read the key PREFIX
+                denied = e; // access limited to PREFIX/* is denied the object PREFIX itself
             }
         }
         try (BackupTarget target = url == null
@@ -98,7 +98,10 @@ public record BackupOpener(
                 "To see the backups there: node-agent backup list " + (url == null ? source : url.parent()));
     }
 
-    /** Returns whether a target holds a continuous backup. If this check is denied too, throws the first denial. */
+    /**
+     * Returns whether a target holds a continuous backup. If access is denied and {@code denied}, the error of an
+     * earlier request, is not null, throws {@code denied} instead of the new error.
+     */
     private static boolean isContinuous(BackupTarget target, @Nullable TargetException denied) throws IOException {
         try {
             return Recovery.isIn(target);

@@ -162,7 +162,10 @@ public final class DecryptedFile implements AutoCloseable {
         file = converted;
     }
 
-    /** Takes ownership of the temporary place that the backup came from, such as a download, and returns this object. */
+    /**
+     * Makes {@code close} also close {@code temporaryOrigin}, such as the temporary download that the backup came from.
+     * Returns this object.
+     */
     DecryptedFile closing(Closeable temporaryOrigin) {
         origin = temporaryOrigin;
         return this;

@@ -47,7 +47,8 @@ final class KeyDiff implements AutoCloseable {
         this.scratch = scratch;
         this.wanted = newKeys();
         try {
-            // "created" is the create revision of the wanted key, or else of the current key
+            // the "created" column is the key's create revision in the backup or, if the key is not there, in the
+            // cluster
             execute("CREATE TABLE changes (id INTEGER PRIMARY KEY, key BLOB, kind, created,"
                     + " current_created, current_modified, current_lease, current_value BLOB)");
             putChange = connection().prepareStatement("INSERT INTO changes VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)");
@@ -126,7 +127,8 @@ final class KeyDiff implements AutoCloseable {
     /**
      * Counts the differences that {@link #compare} has found.
      *
-     * @param etcdPrefixes prefixes of API servers, in addition to those that the compared keys reveal
+     * @param etcdPrefixes the key prefixes of Kubernetes API servers, in addition to the prefixes detected in the
+     *     compared keys
      */
     ChangeSummary summary(List<String> etcdPrefixes) throws SQLException, IOException {
         ChangeTally tally = new ChangeTally(kubernetesKeys(etcdPrefixes));
@@ -134,7 +136,10 @@ final class KeyDiff implements AutoCloseable {
         return tally.summary(untouched);
     }
 
-    /** Returns a parser for the keys of the given API servers, and of those that the compared keys reveal. */
+    /**
+     * Returns a parser for Kubernetes keys under {@code etcdPrefixes}, and under the API server prefixes detected in
+     * the compared keys.
+     */
     KubernetesLayout kubernetesKeys(List<String> etcdPrefixes) {
         return new KubernetesLayout(Stream.concat(etcdPrefixes.stream(), apiServers.found().stream())
                 .toList());

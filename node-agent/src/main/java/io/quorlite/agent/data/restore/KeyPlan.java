@@ -83,7 +83,7 @@ public final class KeyPlan implements AutoCloseable {
         scannedPrefixes.addAll(undo.scannedPrefixes());
         etcdPrefixes.addAll(undo.etcdPrefixes());
         undo.copyKeysTo(diff);
-        // a key that the undo file lists, but without a value, did not exist and is deleted
+        // delete each key that the undo file lists without a value: it did not exist before the partial restore
         compareCurrent(true, kv -> {
             step.run();
             return undo.contains(kv.key());
@@ -125,7 +125,7 @@ public final class KeyPlan implements AutoCloseable {
             if (ObjectMetadata.of(kv.value()).terminating()) {
                 terminating.add(namespace);
             } else {
-                terminating.remove(namespace); // a later version supersedes an earlier one
+                terminating.remove(namespace); // this newer version of the Namespace is not being deleted
             }
         }
     }
@@ -168,12 +168,18 @@ public final class KeyPlan implements AutoCloseable {
         return Objects.requireNonNull(summary, "the keys have not been compared");
     }
 
-    /** Returns the selected namespaces that were being deleted when the backup was made. Encrypted ones are not recognized. */
+    /**
+     * Returns the selected namespaces that were being deleted when the backup was made. Namespaces whose stored value
+     * is encrypted are omitted.
+     */
     public Set<String> terminatingInBackup() {
         return terminatingInBackup;
     }
 
-    /** Returns the selected namespaces that are being deleted in the cluster. Encrypted ones are not recognized. */
+    /**
+     * Returns the selected namespaces that are being deleted in the cluster. Namespaces whose stored value is encrypted
+     * are omitted.
+     */
     public Set<String> terminatingNow() {
         return terminatingNow;
     }

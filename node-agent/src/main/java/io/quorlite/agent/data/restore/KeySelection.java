@@ -33,7 +33,8 @@ public record KeySelection(List<Bytes> prefixes, List<String> namespaces, List<S
         String text = KeyText.of(key);
         for (String etcdPrefix : etcdPrefixes) {
             KubernetesKey parsed = KubernetesKey.of(etcdPrefix, text);
-            // An object's name has no slash. A longer key belongs to another API server, with a nested prefix.
+            // A Kubernetes object's name has no slash. If the parsed name has one, the key belongs to another API
+            // server, whose prefix is nested in this prefix.
             if (parsed != null && parsed.name() != null && !parsed.name().contains("/")) {
                 String namespace = parsed.isNamespace() ? parsed.name() : parsed.namespace();
                 if (namespace != null && namespaces.contains(namespace)) {

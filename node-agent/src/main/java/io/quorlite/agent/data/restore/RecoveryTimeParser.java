@@ -36,11 +36,11 @@ public final class RecoveryTimeParser {
     private static final List<Pattern> WITH_DATE = List.of(
             // ISO 8601, RFC 3339 and systemd
             pattern(WEEKDAY + YEAR + "-(?<month>\\d\\d)-" + DAY + "[t ]" + TIME),
-            // date in the locales C and en_US
+            // output of the date command in the locales C and en_US
             pattern(WEEKDAY + MONTH + " " + DAY + " " + TIME + " " + YEAR),
-            // date in en_GB
+            // output of the date command in the locale en_GB
             pattern(WEEKDAY + DAY + " " + MONTH + " " + TIME + " " + YEAR),
-            // date -R, and date in en_US with an older glibc
+            // output of date -R, and of date in the locale en_US with an older glibc
             pattern(WEEKDAY + DAY + " " + MONTH + " " + YEAR + " " + TIME));
 
     private static final Pattern WITHOUT_DATE = pattern("(?:(?:today|(?<yesterday>yesterday)) )?(?<time>" + TIME + ")");

@@ -28,7 +28,10 @@ public final class RestoreTarget {
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(60);
     private static final long PAUSE_MILLIS = 100;
 
-    /** The codes of the errors after which a call is repeated. A lease can expire between its grant and the put. */
+    /**
+     * The error codes after which a call is retried. They include the error of a lease that expired between its grant
+     * and the put.
+     */
     private static final Set<String> TRANSIENT = Set.of(
             "NO_LEADER",
             "LEADER_CHANGED",
@@ -58,7 +61,10 @@ public final class RestoreTarget {
         return Long.parseUnsignedLong(node.nodeStatus(timeout).clusterId(), 16);
     }
 
-    /** Reads the current keys with a prefix. They need not be from one revision, because each write is conditional. */
+    /**
+     * Reads the current keys with a prefix. The keys need not be from one revision, because the restore later writes
+     * each key only if it has not changed since this read.
+     */
     KeyReader read(Bytes prefix) {
         return new NodeKeys(node, KeyText.of(prefix), timeout).read(0);
     }

@@ -113,7 +113,10 @@ public final class StoppedRestore {
         return others;
     }
 
-    /** Returns the number of nodes that are expected to join the new cluster: those of the old one, and at least two. */
+    /**
+     * Returns the number of nodes that are expected to join the new cluster: the number of other nodes in the old
+     * cluster, but at least two.
+     */
     public int joiningNodes() {
         return Math.max(
                 2,

@@ -36,7 +36,10 @@ public final class WholeComparison {
         }
     }
 
-    /** Adds the keys with the SHA-256 of each value instead of the value, which saves scratch space. */
+    /**
+     * Copies the latest keys from {@code from} to {@code to}, replacing each value with its SHA-256 hash to save
+     * scratch space.
+     */
     private static void addDigests(KeyVersions from, KeyDiff diff, SortedKeys to, Runnable step) throws IOException {
         MessageDigest sha256 = Sha256.newDigest();
         from.latest(kv -> {

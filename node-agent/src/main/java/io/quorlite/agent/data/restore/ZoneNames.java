@@ -124,7 +124,7 @@ final class ZoneNames {
     }
 
     private static boolean isAbbreviationOf(String name, ZonedDateTime time) {
-        // date prints PST in the Philippines, for which some JDKs have another abbreviation
+        // The date command prints PST for Asia/Manila, but some JDKs use another abbreviation for that zone.
         return name.equalsIgnoreCase(ABBREVIATION.format(time))
                 || (name.equalsIgnoreCase("PST") && time.getZone().getId().equals("Asia/Manila"));
     }

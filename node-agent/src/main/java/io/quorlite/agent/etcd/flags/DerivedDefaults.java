@@ -19,8 +19,9 @@ final class DerivedDefaults {
     private DerivedDefaults() {}
 
     /**
-     * Returns the values with etcd's two rules applied. The default {@code --initial-cluster} follows the name, even if
-     * it is spelled out. A member that listens on 0.0.0.0 advertises the host's address instead of localhost.
+     * Returns the values with etcd's two rules applied. If {@code --initial-cluster} has its default value, even one
+     * given explicitly, it is derived from {@code --name}. A member that listens on 0.0.0.0 advertises the host's
+     * address instead of localhost.
      */
     static Map<String, String> apply(Map<String, String> given, Supplier<Optional<String>> hostAddress) {
         Map<String, String> values = new HashMap<>(given);
@@ -55,7 +56,7 @@ final class DerivedDefaults {
         try {
             for (String route : Files.readAllLines(Path.of("/proc/net/route"))) {
                 List<String> fields =
-                        List.of(route.split("\\s+")); // the interface, the destination, and the mask at index 7
+                        List.of(route.split("\\s+")); // columns: 0 is the interface, 1 the destination, 7 the mask
                 boolean isDefault = fields.size() > 7
                         && fields.get(1).equals("00000000")
                         && fields.get(7).equals("00000000");

@@ -61,7 +61,8 @@ final class EtcdConfigFile {
         Map<?, ?> document = ConfigFiles.firstMapping(
                 file, () -> warnings.add(file + ": ignoring everything after the first YAML document, as etcd does"));
         reader.merged(document, 0).forEach(reader::entry);
-        // Only on the command line does --listen-client-urls need --advertise-client-urls.
+        // Supply the default: --listen-client-urls requires --advertise-client-urls on the command line, but not in a
+        // file.
         reader.values.putIfAbsent(EtcdFlag.ADVERTISE_CLIENT_URLS.key(), EtcdFlag.ADVERTISE_CLIENT_URLS.defaultValue());
         return reader.values;
     }
@@ -127,7 +128,8 @@ final class EtcdConfigFile {
             } else if (key != null) {
                 put(key, value);
             } else if (!isUnset(value)
-                    && !prefixed.equals("skip-client-san-verification")) { // etcd checks only peers' addresses
+                    && !prefixed.equals(
+                            "skip-client-san-verification")) { // ignored: etcd checks only peers' SANs, never clients'
                 throw unknownSecurityKey(section + "." + name);
             }
         });

@@ -55,7 +55,7 @@ public final class FlagValues {
         return warnings;
     }
 
-    /** Returns the flags without an effect that are set, with their values. */
+    /** Returns the flags that are set but have no effect in Quorlite, with their values. */
     public Map<UnsupportedFlag, String> unsupported() {
         Map<UnsupportedFlag, String> set = new LinkedHashMap<>();
         for (UnsupportedFlag flag : UnsupportedFlag.ALL) {

@@ -127,7 +127,7 @@ final class PeerCertificateGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (admitted) { // otherwise a decoder would request more data, which would be held without a limit
+        if (admitted) { // else a decoder would read more, which is buffered without limit
             ctx.fireChannelReadComplete();
         }
     }

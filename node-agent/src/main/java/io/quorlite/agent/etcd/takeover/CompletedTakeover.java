@@ -29,7 +29,8 @@ final class CompletedTakeover {
         TakeoverState taken = stored == null || stored.plan() == null ? null : stored;
         etcd.requireStopped();
         TakeoverState inPlace = taken == null || taken.retired() ? null : taken;
-        // An unchanged stamp saves reading the files. A copy of the directory changes the stamp, not the fingerprint.
+        // Skip reading etcd's files if their names, sizes and modification times (the stamp) are unchanged. Otherwise
+        // compare the fingerprint of their content, because copying the directory also changes the stamp.
         if (etcd.hasDatabase() && (inPlace == null || !etcd.stamp().equals(inPlace.stamp()))) {
             MemberSummary now = summary(etcd);
             if (inPlace == null || !now.fingerprint().equals(inPlace.summary().fingerprint())) {

@@ -35,7 +35,7 @@ public record EtcdSetup(String walDirectory, boolean peersUseTls) {
             if (Files.notExists(file) || !Arrays.equals(Files.readAllBytes(file), json)) {
                 DurableFile.replace(file, json);
             }
-        } catch (IOException e) { // a member must start on a full disk
+        } catch (IOException e) { // only warn: a member must be able to start on a full disk
             log.warn(
                     "cannot write {}, which 'node-agent recover to-etcd' needs: {}", file, ErrorTranslator.describe(e));
         }

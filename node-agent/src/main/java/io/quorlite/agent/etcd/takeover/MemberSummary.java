@@ -14,7 +14,10 @@ import java.util.stream.Stream;
  * @param members the cluster's members according to this member's database
  */
 record MemberSummary(EtcdLog log, EtcdContents data, List<EtcdMember> members) {
-    /** Orders by the entries that the database has applied. The member ID breaks ties, so all members agree. */
+    /**
+     * Orders members by their database's applied index. The member ID breaks ties, so that every member computes the
+     * same order.
+     */
     static final Comparator<MemberSummary> BY_PROGRESS =
             Comparator.comparingLong(MemberSummary::appliedIndex).thenComparingLong(MemberSummary::id);
 

@@ -26,7 +26,7 @@ final class MemberTakeover {
     private final TakeoverPeers peers;
     private final Timing timing;
     private final PreparedDirectory directory;
-    private volatile TakeoverState state; // the peer port's threads read it
+    private volatile TakeoverState state; // volatile: the peer port's threads read this field
     private int failedDownloads;
 
     /**
@@ -188,8 +188,8 @@ final class MemberTakeover {
     }
 
     /**
-     * Withdraws this member's published plan, and deletes any database that it converted earlier. The state is stored
-     * first, which marks the files of the next conversion as safe to delete.
+     * Withdraws this member's published plan, and deletes any database that it converted earlier. The takeover state is
+     * stored first: its presence on disk shows that any files that the next conversion leaves are safe to delete.
      */
     private void discard() throws IOException {
         store(state.preparedFor(null));

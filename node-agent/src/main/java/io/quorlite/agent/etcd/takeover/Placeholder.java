@@ -56,7 +56,10 @@ public final class Placeholder implements AutoCloseable {
         return Files.notExists(root.resolve(FILE));
     }
 
-    /** Logs that the node's data is intact, in case {@code member} was deleted to wipe that data. */
+    /**
+     * Logs that the {@code member} directory was deleted or moved, but that Quorlite's data is stored elsewhere and is
+     * kept. The operator may have meant to wipe that data.
+     */
     public static void warnOfDeletion(Path root) {
         log.warn(
                 "{} was deleted or moved, but Quorlite's data is not in there and is kept. To wipe this member, stop it"
@@ -80,7 +83,9 @@ public final class Placeholder implements AutoCloseable {
         return prepared;
     }
 
-    /** Gives a {@linkplain #prepare prepared} file its final name. Never replaces a database. */
+    /**
+     * Renames the temporary file from {@code prepare} to {@code member/snap/db}. Never replaces an existing database.
+     */
     static void place(Path prepared, Path root) throws IOException {
         DurableFile.syncDirectoryOf(Files.move(prepared, root.resolve(FILE)));
     }
@@ -90,7 +95,8 @@ public final class Placeholder implements AutoCloseable {
             LockSupport.parkNanos(closed ? 0 : CHECK_NANOS);
             last = closed;
             try {
-                // Without an identity, the whole directory was moved or emptied, and a restore may be filling it.
+                // Recreate the placeholder only if the identity file exists. If it does not, the whole data directory
+                // was moved or emptied, and a restore may be filling it.
                 if (isMissing(root) && PreparedDirectory.isCommitted(root)) {
                     create(root);
                     warnOfDeletion(root);

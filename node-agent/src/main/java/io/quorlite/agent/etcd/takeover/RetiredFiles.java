@@ -35,8 +35,7 @@ record RetiredFiles(EtcdDirectory etcd) {
             Path placeholder = Placeholder.prepare(etcd.root());
             retire(etcd.database());
             Placeholder.place(
-                    placeholder,
-                    etcd.root()); // directly after the move, so that a crash is unlikely to leave neither file
+                    placeholder, etcd.root()); // at once, so a crash rarely leaves no database and no placeholder
         }
         for (Path file : files(snap(), SNAP_FILES)) {
             retire(file);
@@ -57,7 +56,10 @@ record RetiredFiles(EtcdDirectory etcd) {
         }
     }
 
-    /** Keeps the files of an earlier takeover from mixing with those of this one. */
+    /**
+     * Renames any {@code etcd-before-takeover} directories left by an earlier takeover, so that their files do not mix
+     * with the files of this takeover.
+     */
     private void renameEarlier() throws IOException {
         for (Path parent : List.of(etcd.root(), snap(), etcd.wal())) {
             if (Files.exists(parent.resolve(NAME))) {
@@ -143,7 +145,10 @@ record RetiredFiles(EtcdDirectory etcd) {
         DurableFile.rename(database, etcd.database());
     }
 
-    /** Moves WAL files of another history out of the way, such as those of an etcd that has started by accident. */
+    /**
+     * Moves WAL files that do not belong to this member's data into a subdirectory, for example the files of an etcd
+     * that was started here by accident.
+     */
     private void setAsideWal(Predicate<String> foreign) throws IOException {
         Path aside = InPlaceMove.unused(etcd.wal().resolve("old-"));
         for (Path file : files(etcd.wal(), WAL_FILES)) {

@@ -86,7 +86,10 @@ public final class RunningEtcd {
         return sizes;
     }
 
-    /** Checks that the key index fits in this process's heap. An interrupted read gives a lower bound. */
+    /**
+     * Checks that the key index fits in this process's heap. If the running etcd's writes make every read of its
+     * database fail partway, the check uses the partial size as a lower bound.
+     */
     public String heap() throws IOException {
         long largest = 0;
         String problem = null;

@@ -107,7 +107,10 @@ record TakeoverRound(String release, TakeoverState own, Map<Long, TakeoverState>
         return unprepared.isEmpty() ? new Start(plan) : new Await(unprepared);
     }
 
-    /** Returns the step if {@code peer} has already started with {@code plan}. */
+    /**
+     * Returns this member's next takeover step, given that {@code peer} has already completed its takeover with
+     * {@code plan}.
+     */
     private TakeoverStep follow(String peer, TakeoverPlan plan) {
         MemberSummary summary = own.summary();
         Optional<TakeoverPlan.Participant> planned = plan.participant(summary.id());

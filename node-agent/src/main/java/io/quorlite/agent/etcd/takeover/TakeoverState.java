@@ -26,7 +26,7 @@ record TakeoverState(
     static TakeoverState decode(byte[] json) throws IOException {
         try {
             TakeoverState state = GSON.fromJson(new String(json, StandardCharsets.UTF_8), TakeoverState.class);
-            var unused = state.summary().fingerprint(); // fails if a part is missing
+            var unused = state.summary().fingerprint(); // throws if the JSON lacks a required field
             return state;
         } catch (RuntimeException e) {
             throw new IOException("the state of the takeover is malformed", e);

@@ -49,8 +49,8 @@ public final class FileTls {
 
     static {
         LenientCertificates.install();
-        // The JDK fails a handshake whose server name is no valid DNS name, such as etcd_1. No server here needs the
-        // name.
+        // Ignore SNI. The JDK fails a handshake if the SNI name is not a valid DNS name, such as etcd_1, and no server
+        // in this process needs SNI.
         System.setProperty("jdk.tls.server.disableExtensions", "server_name");
     }
 

@@ -37,12 +37,14 @@ final class LenientCertificates extends CertificateFactorySpi {
         this.jdk = jdk;
     }
 
-    /** Holds the provider, which takes some tenths of a second to create and is rarely needed. */
+    /**
+     * Lazily creates the Bouncy Castle provider, which takes some tenths of a second to create and is rarely needed.
+     */
     private static final class Fallback {
         static final Provider PROVIDER = new BouncyCastleProvider();
     }
 
-    /** The provider of this parser. */
+    /** The security provider that registers this certificate parser with the JDK. */
     private static final class Registration extends Provider {
         private static final long serialVersionUID = 1;
 
@@ -65,7 +67,9 @@ final class LenientCertificates extends CertificateFactorySpi {
         Security.insertProviderAt(new Registration(), 1);
     }
 
-    /** Returns a path builder that can read the chain. */
+    /**
+     * Returns the JDK's PKIX path builder, or Bouncy Castle's if Bouncy Castle parsed any certificate of the chain.
+     */
     static CertPathBuilder pathBuilder(X509Certificate[] chain) throws GeneralSecurityException {
         if (Stream.of(chain).noneMatch(each -> each.getClass().getName().startsWith("org.bouncycastle."))) {
             return CertPathBuilder.getInstance("PKIX");

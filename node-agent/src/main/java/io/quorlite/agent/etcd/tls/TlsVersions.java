@@ -59,7 +59,9 @@ public record TlsVersions(List<String> protocols, List<String> cipherSuites) {
                 .filter(suite -> !suite.contains("_WITH_"))
                 .toList()); // the TLS 1.3 suites, which are always enabled
         for (String name : wanted) {
-            String suite = name.endsWith("_CHACHA20_POLY1305") ? name + "_SHA256" : name; // Go's older names
+            String suite = name.endsWith("_CHACHA20_POLY1305")
+                    ? name + "_SHA256"
+                    : name; // Go's older names lack the _SHA256 suffix
             if (available.contains(suite)) {
                 enabled.add(suite);
             } else if (ETCD_SUITE.matcher(suite).matches()) {

@@ -102,7 +102,7 @@ public final class ConfigFiles {
                     new Load(settings.setLabel(file.toString()).build()),
                     BLANKS.matcher(TextFile.read(file)).replaceAll(" "));
         } catch (MarkedYamlEngineException e) {
-            // the exception's own message quotes the line, which may hold a proxy's password
+            // Do not use the exception's message: it quotes the YAML line, which may contain a proxy's password.
             String place = e.getProblemMark()
                     .map(mark -> " in line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1))
                     .orElse("");

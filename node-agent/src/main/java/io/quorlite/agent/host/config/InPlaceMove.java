@@ -29,7 +29,10 @@ public final class InPlaceMove {
     private static final String NODE_OUT = "node-out";
     private static final String NEW_IN = "in";
 
-    /** The names of a node's data and identity, as opposed to its settings, etcd's files and the operator's files. */
+    /**
+     * Matches the file names of a node's data and identity. It does not match the node's settings, etcd's files or the
+     * operator's files.
+     */
     private static final Pattern NODE_FILES = Pattern.compile(
             "VERSION|identity.*|raft|db|backups|staging|reserve|founding"
                     + "|removed|peers|cluster-over|backup-settings|upgrade|copy-.*|etcd-command|etcd-takeover|etcd-before-takeover");

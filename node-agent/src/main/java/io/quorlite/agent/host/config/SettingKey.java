@@ -270,7 +270,10 @@ public enum SettingKey {
         return this == TLS_MODE ? description : Character.toUpperCase(description.charAt(0)) + description.substring(1);
     }
 
-    /** Returns when a new value takes effect. The running node, {@code config set}, the help and the manual follow this. */
+    /**
+     * Returns when a new value takes effect. The running node, {@code config set}, the help and the manual all use this
+     * result.
+     */
     public Change change() {
         return switch (this) {
             case API_VERSION, NAME, DATA_DIR, TLS_MODE, VOTERS, STANDBYS -> Change.FIXED;

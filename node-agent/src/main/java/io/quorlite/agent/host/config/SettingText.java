@@ -4,7 +4,10 @@ import java.util.regex.Pattern;
 
 /** The text of a setting as it may be shown or logged. */
 public final class SettingText {
-    /** Everything up to the last at sign, because a password that is not percent-encoded can contain any character. */
+    /**
+     * Matches a URL up to its last {@code @}, which covers the user name and password. It must be the last, because a
+     * password that is not percent-encoded can contain any character.
+     */
     private static final Pattern USER_INFO = Pattern.compile("(?s)^(\\s*[A-Za-z][A-Za-z0-9+.-]*:/+)?.*@");
 
     private static final Pattern URL_WITH_USER =

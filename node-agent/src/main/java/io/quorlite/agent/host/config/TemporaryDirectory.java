@@ -25,7 +25,10 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TemporaryDirectory implements Closeable {
     private static final String PREFIX = "node-agent-tmp-";
 
-    /** Also matches the directories of earlier releases, which have the same lock file. */
+    /**
+     * The glob for temporary directories that killed commands may have left. It also matches the directories of earlier
+     * releases, which have the same lock file.
+     */
     private static final String LEFTOVERS = "node-agent-{tmp,sql}-*";
 
     private static final String FILES = "files";
@@ -109,7 +112,7 @@ public final class TemporaryDirectory implements Closeable {
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
-            // The user may be allowed to write to the parent, but not to list it.
+            // Skip the cleanup: the user may be allowed to write to the parent directory, but not to list it.
         }
     }
 
@@ -153,6 +156,6 @@ public final class TemporaryDirectory implements Closeable {
         } finally {
             IN_USE.remove(root.getFileName());
         }
-        deleteIfPossible(root); // after the lock file is closed, because NFS keeps a deleted file that is open
+        deleteIfPossible(root); // only after closing the lock file: NFS keeps open deleted files
     }
 }

@@ -31,7 +31,7 @@ public final class JoiningNode {
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final Duration STOP = Duration.ofSeconds(20);
     private static final Duration SETTLING = Duration.ofSeconds(5);
-    /** How long after the node last received data a join without {@code --timeout} continues. */
+    /** How long a join without {@code --timeout} keeps waiting after the node last received data. */
     private static final Duration STALLED = Duration.ofMinutes(2);
 
     /** The slowest rate, in bytes per second, at which a node is expected to verify and load a snapshot. */
@@ -142,7 +142,10 @@ public final class JoiningNode {
         received = now;
     }
 
-    /** Returns how long the node may receive nothing. After a download, it receives nothing until it has verified the data. */
+    /**
+     * Returns how long the joining node may go without receiving data before the join times out. The limit is longer
+     * after the snapshot's download, because the node receives nothing while it verifies the snapshot.
+     */
     static Duration stallLimit(SnapshotProgress snapshot) {
         return snapshot.bytes() < snapshot.totalBytes()
                 ? STALLED

@@ -137,7 +137,10 @@ public final class ActivityLog implements AutoCloseable {
         return new Activity(name, started, step, STEP_MILLIS, newer, newerEvents);
     }
 
-    /** Returns the fsyncs of the last ten minutes, or null before the first sample. Does not block. */
+    /**
+     * Returns the counts of total and slow Raft log fsyncs in the last ten minutes, or null before the first sample.
+     * Does not block.
+     */
     public @Nullable Fsyncs fsyncs() {
         return fsyncs;
     }

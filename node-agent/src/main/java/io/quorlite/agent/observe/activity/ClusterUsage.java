@@ -34,7 +34,7 @@ public record ClusterUsage(
         List<Statement> slowestStatements) {
     /** The column by which traffic is sorted. */
     public enum Order {
-        /** Requests, events and KiB together. */
+        /** Sorts by a combined weight of requests, watch events and KiB transferred. */
         LOAD,
         REQUESTS,
         BYTES,
@@ -50,26 +50,32 @@ public record ClusterUsage(
         }
     }
 
-    /** A node's counters, or else the reason why they are missing. */
+    /** One node's usage counters or, if they could not be obtained, the reason. */
     public record Report(
             String node,
             @Nullable NodeUsage usage,
             @Nullable String problem) {}
 
-    /** A node's total traffic, or else the reason why its clients are missing from all lists. */
+    /**
+     * A row with one node's total traffic or, if the node's counters are unavailable, the reason. In that case the
+     * node's clients are missing from all lists.
+     */
     public record NodeRow(
             String name,
             @Nullable Traffic perSecond,
             @Nullable String problem) {}
 
-    /** The traffic of a {@link Group}. */
+    /** A row with the traffic of one {@link Group}, such as a client, a key prefix or a namespace. */
     public record TrafficRow(
             String name,
             @Nullable String resource,
             @Nullable String apiServer,
             Traffic perSecond) {}
 
-    /** The space of a {@link Group}: its current keys, and the number and size of all their stored versions. */
+    /**
+     * A row with the storage used by one {@link Group} of keys: the number of current keys, and the number and size of
+     * all their stored versions.
+     */
     public record SpaceRow(
             String name,
             @Nullable String resource,
@@ -190,7 +196,7 @@ public record ClusterUsage(
                     return new RewrittenKey(
                             row.getKey().name(), row.getValue().requests(), stored.versions(), stored.bytes());
                 })
-                .filter(key -> key.versions() > 1) // a key that was only created is not rewritten
+                .filter(key -> key.versions() > 1) // skip keys that were created but never overwritten
                 .limit(limit)
                 .toList();
     }

@@ -6,7 +6,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the fsyncs of the last sampling steps from readings of their latency histogram. Not thread-safe. */
+/**
+ * Counts the Raft log's fsyncs in a sliding time window, from periodic readings of the fsync latency histogram. Not
+ * thread-safe.
+ */
 final class FsyncWindow {
     /** The latency above which an fsync counts as slow. It must be a bucket bound of the histogram. */
     static final int SLOW_MILLIS = 128;
@@ -16,10 +19,14 @@ final class FsyncWindow {
 
     private record Count(long total, long slow) {}
 
-    /** Adds one step's reading, and returns the counts of the window that ends with it. */
+    /**
+     * Records the histogram's reading for one sampling interval, and returns the fsync counts of the sliding window
+     * that ends with this reading.
+     */
     Fsyncs add(Durations histogram) {
         Count now = read(histogram);
-        boolean restarted = now.total() < last.total() || now.slow() < last.slow(); // the log was reopened
+        boolean restarted = now.total() < last.total()
+                || now.slow() < last.slow(); // the counts restart if the Raft log is reopened
         steps.addLast(restarted ? now : new Count(now.total() - last.total(), now.slow() - last.slow()));
         last = now;
         if (steps.size() > ActivityLog.SAMPLES_MAX) {

@@ -61,13 +61,16 @@ public final class KeyGroups {
         return located == null || namespace == null ? null : new Group(namespace, null, located.etcdPrefix());
     }
 
-    /** Parses the key of an object named {@code x} in a directory. Returns null unless that is a Kubernetes object. */
+    /**
+     * Determines a directory's Kubernetes resource and namespace by parsing a dummy key in it, {@code directory + "x"}.
+     * Returns null if that would not be the key of a Kubernetes object.
+     */
     private KubernetesLayout.@Nullable Located locate(String directory) {
         KubernetesLayout.Located located = layout.locate(directory + "x");
         return located == null || located.key().name() == null ? null : located;
     }
 
-    /** Returns the first {@code depth} levels of a directory. A leading slash is no level. */
+    /** Returns the first {@code depth} path segments of a key prefix. A leading slash does not count as a segment. */
     static String levels(String directory, int depth) {
         int slash = 0;
         for (int level = 0; level < depth && slash >= 0; level++) {
@@ -94,7 +97,10 @@ public final class KeyGroups {
         return folded;
     }
 
-    /** Adds up the resources of each API server. Returns an empty map unless there are several API servers. */
+    /**
+     * Sums the per-prefix values, such as traffic or storage, by the Kubernetes API server that owns each prefix.
+     * Returns an empty map unless there are several API servers.
+     */
     static <T> Map<Group, T> byApiServer(Map<Group, T> prefixes, BinaryOperator<T> sum) {
         Map<Group, T> servers = new HashMap<>();
         prefixes.forEach((group, value) -> {

@@ -27,7 +27,7 @@ public record NodeUsage(
         Map<String, Traffic> databases,
         Map<String, Traffic> writtenKeys,
         List<ClusterUsage.Statement> statements) {
-    /** The limit of each map's rows, which keeps the message small beside Raft's traffic. */
+    /** The maximum number of rows in each map. The limit keeps this message small compared with the Raft traffic. */
     static final int ROWS_MAX = 512;
 
     /** Reads a node's counters. */

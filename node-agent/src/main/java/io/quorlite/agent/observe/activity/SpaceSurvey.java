@@ -28,9 +28,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The space that the keys and their history take by prefix and namespace, and the warnings that name the largest
- * prefixes. A scan reads the whole key index, so it runs only on demand and takes at most a twentieth of the time.
- * Thread-safe.
+ * Measures the storage that keys and their history use, by prefix and namespace, and builds the warnings that name the
+ * largest prefixes. A scan reads the whole key index, so scans run only on demand, and are spaced so that they occupy
+ * at most 5 % of the elapsed time. Thread-safe.
  */
 public final class SpaceSurvey {
     static final int GROUPS_MAX = 5_000;
@@ -55,7 +55,7 @@ public final class SpaceSurvey {
     private CompletableFuture<Void> scanning = CompletableFuture.completedFuture(null); // guarded by this
     private boolean logged; // used only by the caller of newWarning
 
-    /** The result of a scan. A key counts in the longest of the prefixes that it starts with. */
+    /** The result of a scan. Each key is counted only under its longest matching prefix. */
     public record Space(List<String> apiServers, Map<Group, SpaceUsage> prefixes, Map<Group, SpaceUsage> namespaces) {}
 
     public SpaceSurvey(Datastore store) {
@@ -108,7 +108,10 @@ public final class SpaceSurvey {
                 servers.found(), KeyGroups.foldSmall(prefixes, SpaceUsage::plus, SpaceUsage::bytes), namespaces);
     }
 
-    /** Returns what {@code all} has beyond {@code part}, or null if nothing. Writes between two scans can make a part larger. */
+    /**
+     * Subtracts {@code part} from {@code all}. Returns null if nothing remains. Writes between the two scans that
+     * measured them can make {@code part} larger than {@code all}.
+     */
     private static @Nullable SpaceUsage without(SpaceUsage all, SpaceUsage part) {
         return all.bytes() <= part.bytes() || all.versions() <= part.versions()
                 ? null
@@ -175,7 +178,8 @@ public final class SpaceSurvey {
 
     /**
      * Returns a sentence with the three largest prefixes, or an empty string if there is no recent scan yet. The
-     * support bundle finds the prefixes by this form. Their spaces are escaped, so a key cannot pose as advice.
+     * support bundle's redaction depends on this sentence's format to find the prefixes. Spaces in a prefix are
+     * escaped, so that a client's key cannot look like advice to the operator.
      */
     private String largest(ToLongFunction<SpaceUsage> size, Function<SpaceUsage, String> text) {
         Space space = recent();

@@ -35,9 +35,15 @@ final class Redaction {
     /** A secret in a command-line option, such as {@code --password …}. */
     private static final Pattern OPTION = Pattern.compile("(?i)(--[a-z-]*" + NAMES + "\\s+)[^\\s-]\\S*");
 
-    /** A line of the slow request log, as text or as JSON, in which everything from the user on comes from a client. */
+    /**
+     * Matches a line of the slow request log, as text or as JSON. Everything after {@code user=} is client data, which
+     * must be redacted.
+     */
     private static final Pattern SLOW_REQUEST = Pattern.compile("(\"message\":\")?(slow request method=.*? user=).*");
-    /** The list in a warning about a full store. Each prefix has no spaces, and is followed by its size. */
+    /**
+     * Matches each entry of the "Largest prefixes" list in a warning that the store is nearly full. An entry is a key
+     * prefix without spaces, followed by its size in parentheses.
+     */
     private static final Pattern PREFIXES =
             Pattern.compile("(?:(?<=Largest prefixes: )|\\G(?<=\\), ))\\S+( \\([^)]*\\)(?:, )?)");
 

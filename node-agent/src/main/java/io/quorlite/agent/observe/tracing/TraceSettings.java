@@ -42,7 +42,7 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
                 return uri;
             }
         } catch (URISyntaxException e) {
-            // the exception below also covers a syntax error
+            // fall through to the "invalid endpoint" error below
         }
         throw configuration.invalid(
                 SettingKey.TRACING_ENDPOINT,

@@ -33,7 +33,10 @@ final class ImportTarget implements AutoCloseable {
     private static final long PAUSE_MILLIS = 200;
     private static final String OUTCOME_UNKNOWN = "08007";
 
-    /** The SQLStates with which a node of 0.2 (a syntax error) and a cluster that is not finalized (a refusal) reject an upload. */
+    /**
+     * The SQLStates that mean the cluster does not support file uploads: a syntax error from a release 0.2 node, and a
+     * rejection from a cluster whose upgrade is not finalized.
+     */
     private static final Set<String> NO_UPLOAD = Set.of("42000", "0A500");
 
     /**
@@ -104,7 +107,7 @@ final class ImportTarget implements AutoCloseable {
                 failure -> String.valueOf(failure.getSQLState()).startsWith("23"));
     }
 
-    /** Returns whether the cluster can import a file by pages. */
+    /** Returns whether the cluster can import a SQLite file by an upload of its raw pages, rather than row by row. */
     boolean acceptsPages() throws SQLException {
         try {
             withRetries(target -> append(target, 0, new byte[0]), failure -> false);
@@ -125,9 +128,8 @@ final class ImportTarget implements AutoCloseable {
         long total = Files.size(file);
         withRetries(
                 target -> {
-                    // Skips a needless upload if the last attempt has committed. If that attempt commits only later,
-                    // the
-                    // leader rejects this one with the same message.
+                    // Fail with "not empty" before uploading again if the previous attempt has already committed. If
+                    // that attempt commits only later, the leader rejects this one with the same message.
                     if (text("SELECT name FROM sqlite_schema LIMIT 1") != null) {
                         throw new SQLException("cannot import into a database that is not empty");
                     }

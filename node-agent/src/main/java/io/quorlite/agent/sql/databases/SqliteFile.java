@@ -217,7 +217,10 @@ public final class SqliteFile implements AutoCloseable {
         }
     }
 
-    /** Declares an application's function. SQLite needs the name to create an index or a constraint, but copies the rows without calling the function. */
+    /**
+     * Registers a stub for a user-defined SQL function that the file's schema uses. SQLite needs the function to exist
+     * to create an index or a constraint, but copies the rows without calling it.
+     */
     private void declare(String function) throws SQLException {
         Function failing = new Function() {
             @Override

@@ -53,7 +53,7 @@ final class TableComparison {
             }
         }
         String length = lengthOf(table);
-        // In a UTF-16 file the same text has another length.
+        // Compare byte lengths only for a UTF-8 source: in a UTF-16 file, the same text has a different length.
         if (source.isUtf8() && !Objects.equals(source.text(length), target.text(length))) {
             throw differs(table, "in TEXT values that are not valid UTF-8");
         }

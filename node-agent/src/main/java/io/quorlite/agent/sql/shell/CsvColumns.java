@@ -52,7 +52,8 @@ record CsvColumns(List<String> targets, @Nullable CsvRow header) {
             return new CsvColumns(stored, null);
         }
         if (first.names().stream().noneMatch(name -> contains(all, name))) {
-            // sqlite3 reads no header for an existing table, so its users skip the header or have none.
+            // The first row is not a header. The sqlite3 shell expects none for an existing table, so its users either
+            // skip the header with --skip or have no header.
             if (skipped != null
                     && !skipped.isBlank()
                     && skipped.names().stream().allMatch(name -> name.isEmpty() || contains(all, name))) {

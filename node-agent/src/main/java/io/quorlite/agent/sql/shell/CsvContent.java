@@ -36,7 +36,7 @@ final class CsvContent {
         }
         if (row == null
                 && skipped != null
-                && !stored.isEmpty()) { // the export of an empty table, with its header skipped
+                && !stored.isEmpty()) { // a header-only file (an empty table), and --skip removed the header
             this.columns = new CsvColumns(stored, null);
             return;
         }
@@ -51,7 +51,7 @@ final class CsvContent {
                 ? CsvColumns.ofNewTable(row, options)
                 : CsvColumns.ofTable(skipped, row, options, stored, all);
         if (row.equals(columns.header())) {
-            empty = 0; // rows above the header are not data
+            empty = 0; // do not count the empty rows above the header
         } else {
             first = row;
         }

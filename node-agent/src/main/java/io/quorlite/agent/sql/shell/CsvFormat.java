@@ -101,7 +101,7 @@ final class CsvFormat {
                 }
             }
         } catch (AgentException e) {
-            even &= !lines.hasNext(); // the sample may end inside a quoted cell
+            even &= !lines.hasNext(); // tolerate a parse error if the sample ends inside a quoted cell
         }
         return first > 1 && even ? first + EVEN_BONUS : first;
     }

@@ -100,7 +100,10 @@ final class CsvImport {
         });
     }
 
-    /** Appends in one transaction. The staging table is never committed, so it cannot disturb another import. */
+    /**
+     * Appends a small CSV file to an existing table in one transaction, through a staging table. The staging table is
+     * never committed, so it cannot disturb another import.
+     */
     private void appendSmall(CsvContent content, ImportOptions options, List<String> stored, List<String> all)
             throws SQLException, IOException {
         String staging = options.qualified("append to " + options.table());

@@ -32,7 +32,7 @@ final class CsvReader {
     private String text = ""; // the current line
     private int position;
     private long line;
-    private boolean lenient; // true while lines are skipped, because a title such as "Q1" sales need not be valid CSV
+    private boolean lenient; // true while skipping leading lines, which need not be valid CSV
 
     /**
      * Creates a parser.

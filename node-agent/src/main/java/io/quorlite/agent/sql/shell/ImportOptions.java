@@ -65,7 +65,7 @@ record ImportOptions(
                 case "-ascii" -> dialect = Dialect.ASCII;
                 case "-colsep" -> separator = separator(value(word, words));
                 case "-schema" -> schema = value(word, words);
-                case "-v" -> {} // the summary is always printed
+                case "-v" -> {} // -v is ignored: the summary is always printed
                 default -> {
                     if (word.startsWith("--")) {
                         throw usage(".import has no option " + word + ".");

@@ -82,7 +82,7 @@ public final class Shell {
      */
     public void run(String text) throws IOException {
         oneLine = !text.strip().contains("\n");
-        // the byte order mark rules out any other encoding
+        // Prepend a byte order mark, so that TextLines decodes the text as UTF-8 instead of guessing the encoding.
         run(new TextLines(new ByteArrayInputStream(('\ufeff' + text).getBytes(StandardCharsets.UTF_8)), "-c"));
     }
 

@@ -88,13 +88,14 @@ final class SqlDump {
         }
         for (SchemaEntry entry : entries) {
             if (entry.isVirtual()) {
-                // CREATE would also create and fill the shadow tables, which the script has as ordinary tables.
+                // Insert the virtual table directly into sqlite_schema. CREATE VIRTUAL TABLE would also create and fill
+                // its shadow tables, which the dump already contains as ordinary tables.
                 out.accept(
                         "INSERT INTO sqlite_schema(type,name,tbl_name,rootpage,sql) VALUES('table',%1$s,%1$s,0,%2$s);"
                                 .formatted(text(entry.name), text(entry.sql)));
             } else {
                 out.accept(SqlText.split(entry.sql).get(0).sql()
-                        + ";"); // without a trailing comment, which would hide the semicolon
+                        + ";"); // split() drops a trailing comment, which would hide the ";"
                 if (entry.isTable()) {
                     printRows(entry.name);
                     printCounter(entry);
@@ -128,7 +129,8 @@ final class SqlDump {
     }
 
     private void printRows(String table) throws SQLException {
-        // Text is read as bytes, after a tag for its type, because the driver would replace invalid UTF-8.
+        // Read TEXT and BLOB values as bytes, prefixed with 't' or 'b' for the type, because the driver would replace
+        // invalid UTF-8 in a string.
         List<String> columns =
                 column("SELECT name FROM pragma_table_xinfo(" + text(table) + ", 'main') WHERE hidden = 0").stream()
                         .map(name ->
@@ -182,7 +184,10 @@ final class SqlDump {
         return text(text.getBytes(UTF_8));
     }
 
-    /** Returns an expression for a text. Uses hexadecimal if a script file or a terminal could change any byte. */
+    /**
+     * Returns an SQL expression for a TEXT value: a quoted literal or, if a script file or a terminal could alter any
+     * byte, a hex literal cast to TEXT.
+     */
     private static String text(byte[] bytes) {
         String text = new String(bytes, UTF_8);
         boolean plain =

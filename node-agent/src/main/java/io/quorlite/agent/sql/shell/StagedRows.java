@@ -89,8 +89,9 @@ record StagedRows(Transactions transactions, ImportOptions options, String stagi
     }
 
     /**
-     * Finds the first row whose parent is missing. Bisection cannot, because a parent may follow its child in the file,
-     * and because a deferred key fails only at commit.
+     * Returns the line of the first CSV row that violates a foreign key. A binary search over the lines cannot find
+     * that row, because a parent row may follow its child in the file, and because a deferred foreign key fails only at
+     * commit.
      */
     private OptionalLong firstOrphan(Transactions.Work prepare) throws SQLException, IOException {
         Catalog catalog = new Catalog(transactions.connection());

@@ -40,7 +40,10 @@ final class TextLines implements Closeable {
             "\377\376\0\0", "is encoded in UTF-32; save it as UTF-8",
             "\0\0\376\377", "is encoded in UTF-32; save it as UTF-8");
 
-    /** The length of the longest byte order mark. No statement or command with its line break is shorter. */
+    /**
+     * The number of bytes to wait for before detecting the encoding: the length of the longest byte order mark. Any
+     * statement or command, with its line break, is at least this long.
+     */
     private static final int HEAD_BYTES_MIN = 3;
 
     private static final int BUFFER_BYTES = 8_192;
@@ -81,7 +84,9 @@ final class TextLines implements Closeable {
         int unit;
         do {
             unit = peek();
-            int length = unit == END ? limit - position : unitBytes; // half a code unit at the end fails to decode
+            int length = unit == END
+                    ? limit - position
+                    : unitBytes; // include a partial last code unit, so that decoding fails
             bytes.write(buffer, position, length);
             position += length;
             if (bytes.size() > LINE_BYTES_MAX) {
@@ -165,7 +170,8 @@ final class TextLines implements Closeable {
 
     /**
      * Returns whether a line almost certainly contains UTF-8: an accented letter of Latin-1, or several multi-byte
-     * characters and no invalid byte. One other character proves nothing, because "ß…" in Windows-1252 is valid UTF-8.
+     * characters and no invalid byte. A single multi-byte character outside Latin-1's accented letters proves nothing,
+     * because "ß…" in Windows-1252 is valid UTF-8.
      */
     private static boolean containsUtf8(byte[] bytes) {
         int leads = 0;

@@ -35,7 +35,7 @@ public final class DemoWorkload implements AutoCloseable {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
     private static final long READ_SECONDS = 60;
     private static final String PREFIX = "demo/";
-    private static final String PREFIX_END = "demo0"; // '0' follows '/' in ASCII
+    private static final String PREFIX_END = "demo0"; // range end of "demo/": '0' follows '/' in ASCII
 
     private final List<LoadGenerator> generators = new ArrayList<>();
     private final AtomicLong missed = new AtomicLong();

@@ -40,7 +40,7 @@ public final class LoadGenerator implements AutoCloseable {
     private final ManagedChannel channel;
     private final Duration timeout;
     private final AtomicBoolean watching = new AtomicBoolean();
-    /** Counts the "created" response of a watch and its first event. */
+    /** A latch that opens after a watch's first two responses: the "created" response and the first event. */
     private final CountDownLatch firstEvent = new CountDownLatch(2);
 
     /**
@@ -95,7 +95,10 @@ public final class LoadGenerator implements AutoCloseable {
         kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
     }
 
-    /** Grants a lease, and returns its ID. Waits for a node that is still starting, so it suits as the first call. */
+    /**
+     * Grants a lease, and returns its ID. Waits for a node that is still starting, so a workload can use this method as
+     * its first call.
+     */
     long grantLease(long ttlSeconds) {
         return timed(LeaseGrpc.newBlockingStub(channel))
                 .withWaitForReady()

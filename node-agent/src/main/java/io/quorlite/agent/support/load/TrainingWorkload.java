@@ -29,18 +29,25 @@ public final class TrainingWorkload {
     private static final int KEYS = 300;
     private static final int PAGE_KEYS = 250;
 
-    /** The rounds of one cycle. A single client sends the first {@link #SEQUENTIAL_ROUNDS} of each cycle. */
+    /**
+     * The number of rounds (one read and update of an object) in each cycle of the workload. A single client sends the
+     * first {@link #SEQUENTIAL_ROUNDS} of each cycle.
+     */
     private static final int CYCLE_ROUNDS = 250;
 
     private static final int SEQUENTIAL_ROUNDS = 25;
 
-    // These intervals are primes, so that the rare requests reach every key and node.
+    // The number of rounds between the rarer kinds of request. The numbers are primes, so that each kind reaches every
+    // key and node.
     private static final int ROUNDS_PER_CONFLICT = 11;
     private static final int ROUNDS_PER_DELETE = 13;
     private static final int ROUNDS_PER_LIST = 17;
     private static final int ROUNDS_PER_PUT = 19;
 
-    /** Some rounds may fail, because an election or a timeout on a busy build host does not spoil the profiles. */
+    /**
+     * One failure is tolerated per this many rounds, because an election or a timeout on a busy build host does not
+     * spoil the JVM's method profiles.
+     */
     private static final int ROUNDS_PER_TOLERATED_FAILURE = 50;
 
     private static final int[] VALUE_BYTES = {100, 500, 1_000, 2_000, 2_000, 4_000, 9_000};
@@ -151,7 +158,10 @@ public final class TrainingWorkload {
         }
     }
 
-    /** Waits for the rounds, and returns how many more rounds may fail. */
+    /**
+     * Waits for the submitted rounds of requests, and returns how many more failures are tolerated. Throws if more than
+     * {@code failuresLeft} rounds fail.
+     */
     private static int await(List<Future<?>> rounds, int failuresLeft) throws InterruptedException, ExecutionException {
         int left = failuresLeft;
         for (Future<?> round : rounds) {

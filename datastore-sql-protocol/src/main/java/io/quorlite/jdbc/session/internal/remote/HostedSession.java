@@ -52,7 +52,7 @@ final class HostedSession {
     private final PollTimer timer;
     private volatile @Nullable Session session; // written by the thread that runs a call
     private volatile boolean committing; // written by the thread that runs a call
-    private final Object sessionLock = new Object(); // lock order: before this object's own lock
+    private final Object sessionLock = new Object(); // lock order: take sessionLock before this session's monitor
 
     // guarded by this:
     private long last;
@@ -192,7 +192,7 @@ final class HostedSession {
         } catch (MalformedMessageException e) {
             return failed(new SessionException(Condition.REFUSED, String.valueOf(e.getMessage())));
         } catch (RuntimeException | Error e) {
-            // For example, out of memory. Without a response the client would poll forever.
+            // Respond even to an unexpected failure, such as out of memory. Otherwise the client would poll forever.
             return failed(
                     new SessionException(Condition.OUTCOME_UNKNOWN, "internal error in the database server: " + e));
         }
@@ -242,8 +242,8 @@ final class HostedSession {
     }
 
     /**
-     * Returns the error for a step that {@link #close} has cancelled. {@code CANCELLED} would tell the client that its
-     * transaction continues.
+     * Returns the error for an operation that {@link #close} has cancelled. The error is not {@code CANCELLED}, because
+     * that would tell the client that its transaction is still open.
      */
     private static SessionException closedDuring(Step step, boolean inTransaction) {
         String cause = "the server closed the session, because the leader changed or the member is shutting down; ";

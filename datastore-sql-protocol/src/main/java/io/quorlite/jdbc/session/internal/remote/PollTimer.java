@@ -50,7 +50,8 @@ final class PollTimer {
         CompletableFuture<byte[]> poll = response.copy();
         synchronized (this) {
             if (waiting != null && !waiting.isDone()) {
-                // Polls overlap only after a lost message, so the second poll can afford its own alarm.
+                // Another poll is still waiting, so schedule a separate timeout for this poll. The cost is acceptable,
+                // because polls overlap only after a lost message.
                 CompletableFuture<Boolean> own = alarms.apply(waitNanos);
                 var unusedExpiry = own.thenRun(() -> poll.complete(EXPIRED));
                 var unusedCancel = poll.thenRun(() -> own.cancel(false));

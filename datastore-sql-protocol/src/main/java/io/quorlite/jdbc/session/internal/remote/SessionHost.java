@@ -53,7 +53,8 @@ public final class SessionHost implements AutoCloseable {
     private final Supplier<PollTimer> timers;
     private final ThreadPoolExecutor threads;
     private final Set<HostedClient> clients = ConcurrentHashMap.newKeySet();
-    private final Set<Thread> borrowed = new HashSet<>(); // the connections' threads that run a call; guarded by itself
+    private final Set<Thread> borrowed =
+            new HashSet<>(); // connection threads now running an SQL call; guarded by itself
     private final AtomicInteger sessions = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
@@ -96,7 +97,8 @@ public final class SessionHost implements AutoCloseable {
     /**
      * Registers a client whose connection has a {@linkplain LargeStack large-stack} thread that can run calls.
      *
-     * @param ownThread accepts a call to run later, or returns false; must not block
+     * @param ownThread offers a call to the connection's thread, and returns whether that thread will run the call
+     *     later; must not block
      */
     public HostedClient connect(Databases visible, Predicate<Runnable> ownThread) {
         HostedClient client = new HostedClient(this, visible, call -> {

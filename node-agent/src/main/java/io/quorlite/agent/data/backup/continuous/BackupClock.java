@@ -9,8 +9,8 @@ interface BackupClock {
     long steadyMillis();
 
     /**
-     * Returns the host's clocks. Call {@code steadyMillis} every few seconds: it does not count a jump of more than a
-     * minute between two calls, as after a suspend or a faulty timer.
+     * Returns the host's wall clock and monotonic clock. Call {@code steadyMillis} every few seconds: it does not count
+     * a jump of more than a minute between two calls, as after a suspend or a faulty timer.
      */
     static BackupClock ofHost() {
         return new BackupClock() {

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
- * The things that all tasks of a node's continuous backup share, for one set of settings. Thread-safe.
+ * The state that all tasks of a node's continuous backup share, such as the datastore, the settings and the backup
+ * target. An instance is valid for one set of settings. Thread-safe.
  *
  * @param staging a local directory for temporary files, which the node cleans at startup
  * @param runningOffset {@link UploadState#runningMillis} minus the steady clock, while this member is the uploader
@@ -26,7 +27,7 @@ record BackupContext(
         TimelineClaim claim,
         AtomicLong runningOffset) {
 
-    /** Opens the member's feed of changes, which the caller closes. */
+    /** Creates the context, and opens the feed of this member's committed changes. The caller must close the feed. */
     static BackupContext open(
             Datastore store,
             String node,

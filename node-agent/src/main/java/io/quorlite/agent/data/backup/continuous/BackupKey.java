@@ -35,13 +35,19 @@ final class BackupKey {
         return envelope;
     }
 
-    /** Notes that {@code used} has the target's passphrase. */
-    @SuppressWarnings("ReferenceEquality") // the passphrase file may have changed since the caller got its envelope
+    /**
+     * Records that the passphrase of the envelope {@code used} matches the backup target's, so that the key is no
+     * longer reloaded from the passphrase file.
+     */
+    @SuppressWarnings("ReferenceEquality") // the envelope may have been replaced since the caller got it
     synchronized void matches(Envelope used) {
         matched |= used == envelope;
     }
 
-    /** Checks that the file still has the target's passphrase, which a restart and a restore need. */
+    /**
+     * Throws if the passphrase file has changed since it matched the backup target's passphrase. A restart of the node
+     * and a restore both need the original passphrase.
+     */
     synchronized void requireFileUnchanged() throws IOException {
         if (file != null && matched && !read(file).isSameAs(Objects.requireNonNull(passphrase))) {
             throw new IOException("the passphrase in " + file

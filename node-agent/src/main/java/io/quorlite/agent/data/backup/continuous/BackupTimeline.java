@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of one history in a target. Timeline 1 is at the top of the target, where release 0.3 put it, and timeline N in {@code timelines/N/}.
- * No object is ever overwritten. Methods take and return names without the timeline's folder. Thread-safe.
+ * The objects in a backup target that belong to one history (one Raft log) of a cluster. Timeline 1 is at the top of
+ * the target, where release 0.3 put it, and timeline N in {@code timelines/N/}. No object is ever overwritten. Methods
+ * take and return names without the timeline's folder. Thread-safe.
  */
 record BackupTimeline(BackupTarget target, int number) {
     /**
@@ -32,7 +33,7 @@ record BackupTimeline(BackupTarget target, int number) {
     /** The folder of small objects whose names describe a {@link ClockBreak}. */
     static final String CLOCKS = "clocks/";
 
-    /** The object with the cluster's first CA. */
+    /** The name of the object that stores the first version of the cluster's CA that was uploaded to this timeline. */
     static final String CA = "cluster-ca";
 
     /** The folder with the cluster's later CAs, each named after a log index. */
@@ -66,7 +67,7 @@ record BackupTimeline(BackupTarget target, int number) {
                 .toList();
     }
 
-    /** Returns the name in the target of an object of this timeline. */
+    /** Converts an object name that is relative to this timeline into the object's full name in the backup target. */
     String key(String name) {
         return number == 1 ? name : FOLDER + number + "/" + name;
     }
@@ -90,10 +91,13 @@ record BackupTimeline(BackupTarget target, int number) {
         }
     }
 
-    /** Visits the objects of a folder whose names start with {@code index} or a higher one. The listing may have any length. */
+    /**
+     * Visits the objects in {@code folder} that are named after a log index of at least {@code index}. Lists them page
+     * by page, so their number is not limited.
+     */
     void scan(String folder, long index, Visitor visitor) throws IOException {
         int folderChars = key("").length();
-        // the tilde sorts after the rest of any name with the previous index
+        // '~' sorts after every other character in a name, so the listing skips all names that start with index - 1
         String after = index <= 0 ? "" : key(indexed(folder, index - 1)) + "~";
         for (int size = 1_000; ; size = PAGE_OBJECTS) {
             List<StoredObject> page = target.list(key(folder), after, size);
@@ -136,7 +140,8 @@ record BackupTimeline(BackupTarget target, int number) {
     Chains chainsFrom(List<ChainLink> bases, ChainLink base, long toIndex) throws IOException {
         List<ChainLink> links = new ArrayList<>();
         long to = toIndex;
-        // names sort by the first entry, and the segment that continues the base backup may begin before it
+        // segments sort by their first entry, and the segment that continues the base backup may start before that
+        // backup, so search backwards
         for (int earlier = bases.indexOf(base) - 1; to >= 0; earlier--) {
             long from = earlier < 0 ? 0 : bases.get(earlier).lastIndex() + 1;
             List<ChainLink> found = segments(from, to);
@@ -147,7 +152,10 @@ record BackupTimeline(BackupTarget target, int number) {
         return new Chains(links);
     }
 
-    /** Returns the base backups, and the segments with consecutive ones joined, which is enough to compute {@link Chains#spans}. */
+    /**
+     * Returns the base backups and the segments, with each sequence of consecutive segments represented as one segment.
+     * That is enough to compute {@link Chains#spans}.
+     */
     Chains outline() throws IOException {
         List<ChainLink> links = new ArrayList<>();
         scan(ChainLink.SEGMENTS, 0, object -> {
@@ -178,7 +186,10 @@ record BackupTimeline(BackupTarget target, int number) {
         return links.isEmpty() ? null : links.get(links.size() - 1);
     }
 
-    /** Returns the last entry that is known to have been uploaded, if that is after {@code index}, and otherwise {@code index}. */
+    /**
+     * Returns the highest log index that the timeline's head objects record as uploaded, or {@code index} if that is
+     * higher.
+     */
     long headAfter(long index) throws IOException {
         String text = readText(HEAD_OF_RELEASE_03);
         ChainLink old = text == null ? null : ChainLink.parse(text.strip());
@@ -191,7 +202,10 @@ record BackupTimeline(BackupTarget target, int number) {
         putNamed(indexed(HEADS, index));
     }
 
-    /** Returns the clock breaks, in log order. */
+    /**
+     * Returns the points at which the log's timestamps jump, because the leader's clock was set or another clock took
+     * over. They are in log order.
+     */
     List<ClockBreak> clockBreaks() throws IOException {
         List<ClockBreak> breaks = new ArrayList<>();
         for (String name : names(CLOCKS, 0)) {
@@ -247,7 +261,7 @@ record BackupTimeline(BackupTarget target, int number) {
         return String.format(Locale.ROOT, "%s%018d", folder, index);
     }
 
-    /** Returns the log index of one of the {@link #names}. */
+    /** Returns the log index in an object name that {@link #names} has returned. */
     static long indexOf(String name) {
         int start = name.indexOf('/') + 1;
         return Long.parseLong(name.substring(start, start + 18));

@@ -7,10 +7,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Some base backups and segments of a timeline, and the chains that they form. Knows only their names. Immutable. */
+/**
+ * A set of base backups and log segments of one timeline, from which it computes chains: a base backup and the segments
+ * that follow it without a gap. Uses only the objects' names, not their content. Immutable.
+ */
 final class Chains {
     private final List<ChainLink> bases;
-    private final List<ChainLink> segments; // by first index, and the longest first
+    private final List<ChainLink> segments; // sorted by first log index; for equal indexes, longest first
 
     Chains(List<ChainLink> links) {
         bases = links.stream()
@@ -31,7 +34,7 @@ final class Chains {
         return bases;
     }
 
-    /** Returns these chains without some objects. */
+    /** Returns a copy without the base backups and segments in {@code links}. */
     Chains without(List<ChainLink> links) {
         Set<ChainLink> gone = Set.copyOf(links);
         return new Chains(Stream.concat(bases.stream(), segments.stream())

@@ -22,9 +22,9 @@ final class ClockRuns {
     private ClockRuns() {}
 
     /**
-     * A run.
+     * A range of log entries whose timestamps come from one clock and never decrease.
      *
-     * @param continues whether nothing but a pause separates the run from the previous one
+     * @param continues whether this run follows the previous run with only a pause in time between them
      */
     record Run(int timeline, long firstIndex, long lastIndex, long fromMillis, long toMillis, boolean continues) {
         String describe() {
@@ -52,7 +52,8 @@ final class ClockRuns {
     }
 
     /**
-     * Returns the run that has the state at {@code millis}, extended by the next run if the time is in a pause between the two.
+     * Returns the run (a range of log entries timed by one clock) that contains the cluster's state at the time
+     * {@code millis}. If that time falls between two consecutive runs, the result covers both.
      *
      * @param runs at least one run, in the order of their timelines and entries
      * @param nowMillis this host's clock; a run that begins later has a wrong clock
@@ -108,7 +109,10 @@ final class ClockRuns {
         throw unknown(before, next, after, millis, nowMillis);
     }
 
-    /** Describes a step back of the clock just before or after a run, or returns null if there was none. */
+    /**
+     * Returns a message that says that the clock was set back just before or after the log entries of {@code run}, or
+     * null if it was not.
+     */
     static @Nullable String stepBackAround(List<Run> runs, Run run) {
         for (int i = 1; i < runs.size(); i++) {
             Run earlier = runs.get(i - 1);

@@ -95,7 +95,10 @@ public final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    /** Takes the node's new configuration. Changed settings take effect after the cluster has recorded them, unless the cluster has none. */
+    /**
+     * Applies the node's reloaded configuration. If the cluster has shared continuous backup settings, a changed
+     * setting takes effect only after it is committed to those shared settings.
+     */
     public void settings(Configuration changed) {
         own = changed;
         apply();
@@ -107,7 +110,8 @@ public final class ContinuousBackup implements AutoCloseable {
     }
 
     /**
-     * Makes the node's values of some keys the cluster's, and waits until they are in effect on this node.
+     * Copies this node's values of the settings {@code keys} into the cluster-wide backup settings, and waits until
+     * they are in effect on this node.
      *
      * @return the cluster's settings
      */
@@ -167,7 +171,10 @@ public final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    /** Records the node's own values, and the changes that they mean for the cluster, in one transaction. */
+    /**
+     * Commits this node's own backup settings to the system records, together with any resulting changes to the
+     * cluster-wide settings, in one transaction.
+     */
     private void report(Set<SettingKey> set) throws InterruptedException {
         SystemRecords records = store.system();
         for (int attempt = 0; attempt < REPORT_ATTEMPTS_MAX; attempt++) {
@@ -291,7 +298,7 @@ public final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    /** Uploads the last changes, for at most three seconds. */
+    /** Stops this node's continuous backup, after spending at most three seconds on uploading the last changes. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -24,7 +24,10 @@ record DrillState(
         @Nullable String failure) {
     static final String RECORD = "backup/drill";
 
-    /** Decodes the record. A record about another target counts as none. */
+    /**
+     * Decodes the drill state from its system record. Returns an empty state if the record is missing, is unreadable or
+     * describes another backup target.
+     */
     static DrillState of(Optional<SystemRecord> stored, String target) {
         return RecordJson.readIfPossible(stored, DrillState.class)
                 .filter(state -> target.equals(state.target))

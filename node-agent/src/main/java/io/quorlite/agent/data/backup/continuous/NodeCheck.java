@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * {@link UploadLoop}.
  */
 final class NodeCheck {
-    /** The start of the names of the system records, which end with a member's ID. */
+    /**
+     * The name prefix of the system records in which members report why they could not upload. The member's ID follows
+     * the prefix.
+     */
     static final String RECORDS = "backup/problem/";
 
     /**
@@ -51,7 +54,10 @@ final class NodeCheck {
                 context.timing()::segmentBackoff);
     }
 
-    /** Returns whether this member has found the cluster's timeline, and can take over without a cold start. */
+    /**
+     * Returns whether this member has found the cluster's timeline in the backup target, and so can take over as the
+     * uploader without delay.
+     */
     boolean isPrepared() {
         return prepared;
     }

@@ -46,7 +46,10 @@ final class Pruner {
         this.context = context;
     }
 
-    /** Deletes the expired objects, and notes which times the remaining ones can restore. */
+    /**
+     * Deletes the expired objects, and returns a state update with the range of times that the remaining objects can
+     * restore.
+     */
     UnaryOperator<UploadState> prune(UploadState state, Progress progress) throws IOException {
         TimelineClaim.Own own = context.claim().require(state);
         BackupTimeline timeline = own.timeline();
@@ -100,8 +103,9 @@ final class Pruner {
     }
 
     /**
-     * Deletes segments and clears {@code names}. Ignores a failure unless they have expired: segments from before the
-     * first base backup are useless at any age, but an S3 object lock may still protect them.
+     * Deletes the segments in {@code names}, and clears that list. A failed deletion is ignored unless {@code expired}
+     * is set: segments from before the first base backup are useless at any age, but an S3 object lock may still
+     * protect them.
      */
     private static void deleteSegments(BackupTimeline timeline, List<String> names, boolean expired)
             throws IOException {
@@ -133,7 +137,10 @@ final class Pruner {
                 .toList();
     }
 
-    /** Merges the runs of small, consecutive segments between two indexes, and returns the index up to which it has examined them. */
+    /**
+     * Merges each sequence of small, consecutive segments between two log indexes into one segment. Returns the log
+     * index up to which the segments were examined.
+     */
     private long merge(BackupTimeline timeline, long fromIndex, long toIndex) throws IOException {
         if (fromIndex >= toIndex) {
             return fromIndex;

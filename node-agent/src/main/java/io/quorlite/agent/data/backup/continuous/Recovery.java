@@ -33,10 +33,11 @@ public final class Recovery {
     }
 
     /**
-     * The choices of a recovery.
+     * The options of a point-in-time recovery.
      *
-     * @param timeline the number of the timeline to use; 0 to choose it by the point
-     * @param pastMismatch whether to continue after a state hash has differed
+     * @param timeline the number of the timeline to use; 0 to select the timeline from the requested recovery point
+     * @param pastMismatch whether to continue if the replayed data does not match a state hash that is stored in the
+     *     backup
      */
     public record Options(int timeline, boolean pastMismatch, Throttle throttle, InstantSource clock) {
         public static Options of(int timeline, boolean pastMismatch) {
@@ -70,7 +71,10 @@ public final class Recovery {
 
     private static final int KEY_CHECKS_MAX = 3;
 
-    /** A timeline with its base backups, and with the object that has its newest entry, which is null if there is no base backup. */
+    /**
+     * A timeline, its base backups, and {@code last}: the base backup or segment that contains the timeline's newest
+     * log entry. {@code last} is null if the timeline has no base backup.
+     */
     private record Listed(
             BackupTimeline timeline,
             List<ChainLink> bases,
@@ -143,7 +147,7 @@ public final class Recovery {
             } catch (WrongPassphraseException | PassphraseRequiredException | NotEncryptedException e) {
                 mismatch = e;
             } catch (DamagedBackupException | NoSuchFileException e) {
-                continue; // the replay reports this base backup if it needs it
+                continue; // the replay reports the error later if it needs this base backup
             }
         }
         if (mismatch != null) {
@@ -151,7 +155,10 @@ public final class Recovery {
         }
     }
 
-    /** Returns whether a target holds a continuous backup, even if its markers are missing or corrupt. */
+    /**
+     * Returns whether a target holds a continuous backup, even if the {@code TargetMarker} objects that identify its
+     * timelines are missing or corrupt.
+     */
     public static boolean isIn(BackupTarget target) throws IOException {
         for (BackupTimeline timeline : BackupTimeline.allIn(target)) {
             if (target.find(timeline.key(TargetMarker.NAME)).isPresent()

@@ -15,7 +15,8 @@ import java.util.List;
 /**
  * A range of time to which a continuous backup can be restored, according to the names of its objects.
  *
- * @param clusterId the cluster's ID, in hexadecimal; empty if the timeline's marker is missing and its objects are encrypted
+ * @param clusterId the cluster's ID, in hexadecimal; empty if the ID cannot be read, because the timeline's
+ *     {@code TargetMarker} object is missing and the other objects are encrypted
  */
 public record RestorableSpan(
         String target,
@@ -51,7 +52,10 @@ public record RestorableSpan(
     }
 
     private record Label(String cluster, boolean encrypted) {
-        /** Reads the label from the marker or, if that is missing or corrupt, from the header of a base backup. */
+        /**
+         * Reads the cluster ID and whether the backup is encrypted from the timeline's {@code TargetMarker} object. If
+         * that object is missing or corrupt, reads them from the header of a base backup.
+         */
         static Label of(BackupTimeline timeline, ChainLink base) throws IOException {
             try {
                 TargetMarker marker = TargetMarker.read(timeline);

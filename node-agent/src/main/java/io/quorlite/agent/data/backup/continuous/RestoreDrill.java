@@ -39,8 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proves the continuous backup: restores the member's current state from the target into a temporary directory, and compares the hashes. The work
- * yields to clients' writes. {@link #tick} is confined to the thread of the {@link UploadLoop}; {@link #run} is thread-safe.
+ * Tests the continuous backup: restores the member's current state from the backup target into a temporary directory,
+ * and compares the hash of the restored keys with that of the live store. The work yields to clients' writes.
+ * {@link #tick} is confined to the thread of the {@link UploadLoop}; {@link #run} is thread-safe.
  */
 public final class RestoreDrill {
     private static final Logger log = LoggerFactory.getLogger(RestoreDrill.class);
@@ -96,8 +97,8 @@ public final class RestoreDrill {
         long version = stored.map(SystemRecord::version).orElse(0L);
         long steady = context.clock().steadyMillis();
         if (version != seenVersion) {
-            // only a starting node consults the wall clock, so that two clocks that differ cannot cause drill after
-            // drill
+            // use the wall clock for the last drill's age only at startup; otherwise clock skew between members could
+            // trigger one drill after another
             boolean live = seenVersion >= 0 && state.startedMillis() != 0;
             startedSteadyMillis =
                     steady - (live ? 0 : Math.max(0, context.clock().millis() - state.startedMillis()));
@@ -185,7 +186,9 @@ public final class RestoreDrill {
         return DrillState.of(stored, context.target().location(""));
     }
 
-    /** Describes the resource that this node lacks for a drill, or returns null. */
+    /**
+     * Returns a message that names the resource that this node lacks for a restore drill, or null if the drill can run.
+     */
     private @Nullable String lack(Base base) {
         File disk = context.staging().toFile();
         long needed = COPIES * (base.bytes() + base.laterBytes()) + Math.min(SPARE_BYTES, disk.getTotalSpace() / 10);
@@ -235,8 +238,9 @@ public final class RestoreDrill {
             throw new IOException("the changes up to revision " + live.revision + " were not uploaded within "
                     + DurationText.format(UPLOAD_WAIT));
         }
-        // The segments may end before the live index, with no change in between. A replay up to the live index would
-        // take those entries for a gap as soon as a newer base backup is in the target.
+        // The uploaded segments may end before the live store's log index if the entries in between changed nothing.
+        // Replay only the uploaded entries: once the target has a newer base backup, the replay would report the others
+        // as a gap.
         long index = Math.max(
                 base == null ? 0 : base.index(), Math.min(live.index, progress().uploadedIndex()));
         int timeline = progress().knownUpkeep().timeline();

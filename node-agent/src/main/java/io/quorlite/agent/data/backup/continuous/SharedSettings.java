@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's settings of the continuous backup, as a system record. A node's own configuration feeds the record: the first node with a target
- * creates it, and after that each change on any node is a change for the cluster. The record holds no secrets, only the paths of their files.
+ * The cluster's settings of the continuous backup, as a system record. The first node that is configured with a backup
+ * target creates the record. After that, changing a setting in any node's configuration changes that setting for the
+ * whole cluster. The record holds no secrets, only the paths of their files.
  *
  * @param values the settings that differ from their defaults, by the path of their key
  * @param decided the keys that were changed since the record was created. For the other keys a node's own value still counts, as in release 0.3
@@ -36,14 +37,17 @@ import org.jspecify.annotations.Nullable;
 public record SharedSettings(Map<String, String> values, Set<String> decided) {
     static final String RECORD = "backup/settings";
 
-    /** The start of the names of the records with each member's own values as it last reported them. The names end with the member's ID. */
+    /**
+     * The name prefix of the system records that store the backup settings that each member last reported from its own
+     * configuration. The member's ID follows the prefix.
+     */
     static final String SEEN_RECORDS = "backup/settings-of/";
 
     /** The settings of a cluster that has no record. */
     public static final SharedSettings NONE = new SharedSettings(Map.of(), Set.of());
 
     /**
-     * The keys that describe a host rather than the backup. A node's own value always takes precedence, and the
+     * The settings that describe a host rather than the backup. A node's own value always takes precedence, and the
      * cluster's value is the default.
      */
     private static final Set<SettingKey> OF_HOST = Set.of(
@@ -53,7 +57,7 @@ public record SharedSettings(Map<String, String> values, Set<String> decided) {
             SettingKey.BACKUP_S3_CREDENTIALS_FILE,
             SettingKey.BACKUP_S3_PROFILE);
 
-    /** The keys that the cluster shares. */
+    /** The settings that are shared by all nodes of the cluster. */
     public static final List<SettingKey> KEYS = Stream.of(
                     ContinuousSettings.KEYS,
                     S3Settings.KEYS,
@@ -71,7 +75,10 @@ public record SharedSettings(Map<String, String> values, Set<String> decided) {
                 .orElse(NONE);
     }
 
-    /** Reads the copy that a node keeps for the commands on its host. A missing or unreadable copy counts as no settings. */
+    /**
+     * Reads the copy of the cluster's backup settings that a node stores in its data directory for CLI commands on the
+     * same host. A missing or unreadable copy counts as no settings.
+     */
     public static SharedSettings lastKnown(DataFolder folder) {
         try {
             return of(
@@ -81,7 +88,10 @@ public record SharedSettings(Map<String, String> values, Set<String> decided) {
         }
     }
 
-    /** Returns a node's own values: those that differ from their defaults, with an absolute target, and without a proxy that has a password. */
+    /**
+     * Returns the shared settings that a node's own configuration sets to non-default values. The backup target is made
+     * absolute, and the proxy setting is omitted if it contains a password.
+     */
     static SharedSettings ownOf(Configuration config, Path dataDirectory) {
         Map<String, String> values = new TreeMap<>();
         for (SettingKey key : KEYS) {
@@ -127,8 +137,8 @@ public record SharedSettings(Map<String, String> values, Set<String> decided) {
         }
         Set<SettingKey> changed = new HashSet<>(set);
         for (SettingKey key : KEYS) {
-            // a value that is removed from a node's configuration is removed for the cluster only if the cluster has
-            // that value
+            // removing a setting from a node's configuration also removes it from the cluster's settings, but only if
+            // both had the same value
             if (seen != null
                     && !seen.text(key).equals(own.text(key))
                     && (own.values.containsKey(key.path()) || seen.text(key).equals(text(key)))) {
@@ -153,7 +163,7 @@ public record SharedSettings(Map<String, String> values, Set<String> decided) {
                 nextDecided.add(key.path());
             }
         }
-        // the longest retention that any node was given wins until an operator sets one
+        // until an operator changes the retention, the cluster uses the longest retention in any node's configuration
         if (!nextDecided.contains(RETENTION.path())
                 && !own.text(TARGET).isEmpty()
                 && own.retention().compareTo(retention()) > 0) {

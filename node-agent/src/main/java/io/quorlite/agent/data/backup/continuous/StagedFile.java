@@ -20,7 +20,10 @@ record StagedFile(Path path) implements Closeable {
         return new StagedFile(path);
     }
 
-    /** Opens the file for the content of an object, which is complete after the stream is closed. */
+    /**
+     * Returns a stream that writes a backup object to this file, compressed and, if there is a passphrase, encrypted.
+     * The file is complete after the stream is closed.
+     */
     OutputStream write(Envelope envelope, String context) throws IOException {
         return envelope.wrap(Files.newOutputStream(path), context);
     }

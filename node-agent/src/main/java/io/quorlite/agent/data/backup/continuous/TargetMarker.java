@@ -14,11 +14,13 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object that reserves a {@link BackupTimeline} for one history. A restore does not depend on it, and the uploader writes it again if it is deleted.
+ * An object in the backup target that records which cluster and which Raft log a {@link BackupTimeline} belongs to. A
+ * restore does not depend on it, and the uploader writes it again if it is deleted.
  *
  * @param cluster the cluster's ID, in hexadecimal
  * @param history the ID of the cluster's Raft log; see {@link UploadState#history}
- * @param id a random ID of this timeline, which tells it from another directory at the same path
+ * @param id a random ID of this timeline, which reveals that the directory at the target's path has been replaced by
+ *     another
  * @param check an empty envelope in Base64, which shows whether a passphrase is the right one
  */
 record TargetMarker(int format, String cluster, String history, String id, boolean encrypted, String check) {
@@ -40,7 +42,10 @@ record TargetMarker(int format, String cluster, String history, String id, boole
                 Base64.getEncoder().encodeToString(check.toByteArray()));
     }
 
-    /** Reads a timeline's marker, or returns null if the timeline has none. */
+    /**
+     * Reads the object that identifies the timeline's cluster and Raft log, or returns null if the timeline has no such
+     * object.
+     */
     @SuppressWarnings("ConstantValue") // Gson leaves missing fields null
     static @Nullable TargetMarker read(BackupTimeline timeline) throws IOException {
         String text = timeline.readText(NAME);

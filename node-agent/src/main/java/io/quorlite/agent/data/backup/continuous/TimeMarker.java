@@ -18,7 +18,8 @@ final class TimeMarker {
     }
 
     /**
-     * Proposes a mark if one is due, and returns its future.
+     * Proposes a time mark (a system record with the times of recent changes) if one is due. Returns the future of the
+     * latest mark's commit.
      *
      * @param last whether the node is stopping, so that the mark cannot wait
      */

@@ -21,10 +21,16 @@ import org.jspecify.annotations.Nullable;
 final class TimelineClaim {
     private static final String USE_ANOTHER = ". Set backup.continuous.target to an empty directory or prefix";
 
-    /** The cluster's timeline. */
+    /**
+     * The timeline that belongs to this cluster, with the marker object that records this ownership in the backup
+     * target.
+     */
     record Own(BackupTimeline timeline, TargetMarker marker) {}
 
-    /** The cluster's log does not continue its timeline, so the cluster needs a new history ID. */
+    /**
+     * Thrown if the cluster's Raft log is not a continuation of the entries in its backup timeline. The cluster then
+     * needs a new history ID.
+     */
     static final class ForkException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -47,12 +53,18 @@ final class TimelineClaim {
         this.continues = continues;
     }
 
-    /** Returns the cluster's timeline, after writing its marker if necessary. */
+    /**
+     * Returns the cluster's timeline. First writes the {@code TargetMarker} object that reserves the timeline for this
+     * cluster, if necessary.
+     */
     Own require(UploadState state) throws IOException {
         return Objects.requireNonNull(find(state, true));
     }
 
-    /** Returns the cluster's timeline without writing to the target, or null if the uploader has yet to write its marker. */
+    /**
+     * Returns the cluster's timeline without writing to the target, or null if the uploader has not yet reserved a
+     * timeline with a {@code TargetMarker} object.
+     */
     @Nullable Own check(UploadState state) throws IOException {
         try {
             return find(state, false);
@@ -115,7 +127,10 @@ final class TimelineClaim {
         requireSamePassphrase(marker);
     }
 
-    /** Rebuilds a deleted marker from the header of another object. Returns null if the timeline is empty. */
+    /**
+     * Rebuilds the timeline's deleted {@code TargetMarker} object from the header of a base backup or segment. Returns
+     * null if the timeline is empty.
+     */
     private @Nullable TargetMarker recover(BackupTimeline timeline, @Nullable Progress progress) throws IOException {
         ChainLink link = timeline.anyLink();
         if (link == null) {

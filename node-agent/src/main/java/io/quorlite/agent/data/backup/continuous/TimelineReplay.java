@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Replays one timeline to one point, and works around the missing and corrupt objects that it can. Used once, by one thread. */
+/**
+ * Replays one timeline of a continuous backup up to a recovery point, and works around missing or corrupt objects if
+ * possible. Used once, by one thread.
+ */
 final class TimelineReplay {
     /**
      * The precision of the commit times that the leader records, and so the smallest uncertainty that a restore
@@ -46,11 +49,11 @@ final class TimelineReplay {
     private final Recovery.Options options;
     private final RecoveryPoint point;
 
-    private long listedToIndex = Long.MAX_VALUE; // the index of a base backup that is after the point
+    private long listedToIndex = Long.MAX_VALUE; // the log index of a base backup after the recovery point
     private Chains chains = new Chains(List.of());
     private final List<ChainLink> used = new ArrayList<>();
-    private @Nullable String problem; // why the latest segment could not be used
-    private boolean stoppedAtPoint; // whether the latest segment reached the point
+    private @Nullable String problem; // why the last segment that was tried could not be replayed
+    private boolean stoppedAtPoint; // whether the last segment tried reached the recovery point
     private @Nullable Omitted omitted;
 
     TimelineReplay(
@@ -74,7 +77,8 @@ final class TimelineReplay {
         AgentException firstProblem = null;
         boolean replayed = false;
         for (ChainLink base : usableBases()) {
-            // an older base backup leads to the same gap; only one that has the wanted revision can still help
+            // after one replay has failed, an older base backup would hit the same gap, so try only base backups at
+            // exactly the wanted revision
             if (replayed && base.revision() != point.revision()) {
                 continue;
             }
@@ -108,7 +112,10 @@ final class TimelineReplay {
         throw firstProblem != null ? firstProblem : beforeStart();
     }
 
-    /** Returns the base backups from which the point may be reachable, the best one first, and limits the listing of segments. */
+    /**
+     * Returns the base backups from which the recovery point may be reachable, the best one first. Also sets
+     * {@code listedToIndex}, the log index up to which segments are listed.
+     */
     private List<ChainLink> usableBases() {
         List<ChainLink> usable = new ArrayList<>();
         ChainLink firstLater = null;
@@ -156,17 +163,18 @@ final class TimelineReplay {
         }
     }
 
-    /** Replays the segments up to the point, and returns whether the timeline ends before the point. */
+    /** Replays the segments up to the recovery point, and returns whether the timeline ends before that point. */
     private boolean replay(ChangeReplay replay, ChainLink base, Path work) throws IOException {
         used.clear();
         boolean reached = replay.revision() >= point.revision();
         long lastIndex = 0;
-        // the second listing finds the segments that the uploader has merged meanwhile
+        // if the replay ends early, list the segments once more, because the uploader may have merged some of them
+        // since the first listing
         for (int listing = 0;
                 listing < 2 && !reached && (listing == 0 || replay.appliedIndex() < lastIndex);
                 listing++) {
             lastIndex = timeline.headAfter(
-                    base.lastIndex()); // read the head first, so that the listing includes the segment with that entry
+                    base.lastIndex()); // read the last uploaded index first, so that the listing covers it
             chains = timeline.chainsFrom(bases, base, listedToIndex);
             lastIndex = Math.max(lastIndex, chains.lastIndex());
             reached = follow(replay, work) || (!point.isRevision() && replay.appliedIndex() >= listedToIndex);
@@ -185,12 +193,12 @@ final class TimelineReplay {
     }
 
     /**
-     * Applies the listed segments as far as they go, and returns whether the point was reached. If two uploaders wrote the same entries, the earlier
-     * time of each entry counts.
+     * Applies the listed segments until the recovery point, a gap or their end, and returns whether the recovery point
+     * was reached. If two uploaders wrote the same entries, the earlier time of each entry counts.
      */
     private boolean follow(ChangeReplay replay, Path work) throws IOException {
         List<ChainLink> unusable = new ArrayList<>();
-        List<ChainLink> stopped = new ArrayList<>(); // the segments that say that the next change is after the point
+        List<ChainLink> stopped = new ArrayList<>(); // segments whose next change is after the recovery point
         while (true) {
             long index = replay.appliedIndex();
             List<ChainLink> segments = chains.without(unusable).without(stopped).segmentsAfter(index);
@@ -216,7 +224,10 @@ final class TimelineReplay {
         }
     }
 
-    /** Applies segments until one fails or reaches the point, and returns the last one that was tried. */
+    /**
+     * Applies segments in order until one fails or reaches the recovery point, and returns the last segment that was
+     * tried.
+     */
     private ChainLink apply(ChangeReplay replay, List<ChainLink> segments, Path work) throws IOException {
         ChainLink segment = segments.get(0);
         long total = used.size()
@@ -312,7 +323,7 @@ final class TimelineReplay {
                             + " and " + to + ", and the leader stopped before it recorded the time.",
                     "Use --to-time \"" + from + "\" to omit that change, or --to-time \"" + to + "\" to include it.");
         }
-        // release 0.3 records no clock breaks, but the names of its segments show them
+        // release 0.3 does not record that the clock was set back, but the times in its segment names reveal that
         for (ChainLink segment : chains.segments()) {
             if (omitted != null
                     && segment.lastIndex() > replay.appliedIndex()
@@ -322,7 +333,10 @@ final class TimelineReplay {
         }
     }
 
-    /** Checks that the wanted point is no later than the end of a chain, or that the timeline has nothing after that end. */
+    /**
+     * Checks that a replay that has run out of segments still satisfies the request. Throws if the recovery point may
+     * be in a missing or corrupt segment, or is a revision after the end of the backup.
+     */
     private void requireEndIsEnough(ChangeReplay replay, long lastIndex) {
         String last = RecoveryTime.format(replay.millis());
         if (replay.appliedIndex() < lastIndex && !replay.covers(point)) {

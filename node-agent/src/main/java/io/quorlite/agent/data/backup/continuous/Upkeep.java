@@ -12,7 +12,10 @@ import java.util.List;
  * @param ages some of the base backups, oldest first
  */
 public record Upkeep(int timeline, long mergedIndex, List<Age> ages) {
-    /** The number of base backups per retention time whose age is kept. Objects stay up to one such step longer than the retention. */
+    /**
+     * The number of steps into which the retention period is divided. The age of at most one base backup per step is
+     * tracked, so objects may be deleted up to one step late.
+     */
     private static final int STEPS = 16;
 
     /** A base backup's index, and the value of {@link UploadState#runningMillis} after its upload. */

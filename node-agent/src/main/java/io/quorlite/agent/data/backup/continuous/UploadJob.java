@@ -89,7 +89,10 @@ final class UploadJob {
         startNanos = nanos;
     }
 
-    /** Returns {@code state} with the effect of the upload, if the upload has finished. */
+    /**
+     * Returns {@code state} updated with the upload's result or error if the upload has finished, and otherwise
+     * unchanged.
+     */
     UploadState collect(UploadState state, long nanos) throws InterruptedException {
         Future<UnaryOperator<UploadState>> done = running;
         if (done == null || !done.isDone()) {

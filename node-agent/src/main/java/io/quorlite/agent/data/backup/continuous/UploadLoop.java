@@ -67,12 +67,12 @@ final class UploadLoop {
     private long seenVersion = -1;
     private long workNanos; // the time since which the published UploadState has not changed although work remains
     private long leaveToOthersNanos =
-            System.nanoTime(); // until when this member does not take over, after its own failure
+            System.nanoTime(); // after a failed upload, do not become the uploader before this time
 
     private volatile @Nullable UploadState own; // null unless this member is the uploader
     private long claimedOverVersion;
     private long pruneNanos; // when the target is next pruned
-    private long caCheckNanos; // when the CA is next compared
+    private long caCheckNanos; // when to next check whether the cluster's CA needs an upload
     private long publishNanos;
     private CompletableFuture<?> marking = CompletableFuture.completedFuture(null);
     private CompletableFuture<Boolean> publishing = CompletableFuture.completedFuture(true);
@@ -116,7 +116,8 @@ final class UploadLoop {
     private void run() {
         try {
             while (!stopping && !store.terminated().isDone()) {
-                var unused = context.clock().steadyMillis(); // keeps the steady clock running while the cluster is idle
+                var unused =
+                        context.clock().steadyMillis(); // call regularly: this clock ignores long gaps between calls
                 tryTick();
                 LockSupport.parkNanos(timing.tick().toNanos());
             }
@@ -174,7 +175,9 @@ final class UploadLoop {
         retain(Objects.requireNonNullElse(own, shared));
     }
 
-    /** Returns whether this member has checked the target, and can take over without a cold start. */
+    /**
+     * Returns whether this member has checked the backup target, and so can take over as the uploader without delay.
+     */
     boolean isPrepared() {
         return check.isPrepared();
     }
@@ -230,8 +233,8 @@ final class UploadLoop {
         if (shared.failures().isEmpty()) {
             log.info("this node now uploads the continuous backup target={}", self.target());
         }
-        // Clear the errors of base backups, CA uploads and pruning, which report them again if they persist. A
-        // segment's error stays until a segment upload has succeeded.
+        // Clear the errors of the base backup, CA upload and pruning tasks; each task reports its error again if the
+        // problem persists. Keep the error of the segment upload until a segment upload has succeeded.
         own = shared.withUploader(self)
                 .withFailure(Task.BASE, null)
                 .withFailure(Task.CA, null)
@@ -279,7 +282,8 @@ final class UploadLoop {
     private void startSegment(UploadState state, boolean changesPending, long now) {
         Progress progress = state.progress();
         Base base = state.base();
-        // the segments must reach each base backup, or the time just before that backup would look like a gap
+        // also upload a segment if the segments end before the newest base backup; otherwise the time just before that
+        // backup would look like a gap
         boolean wanted =
                 changesPending || (progress != null && base != null && base.index() > progress.uploadedIndex());
         boolean due = stopping
@@ -316,7 +320,10 @@ final class UploadLoop {
         }
     }
 
-    /** Writes the record if it is out of date, and as a heartbeat during a slow upload. */
+    /**
+     * Commits the {@code UploadState} to its system record if the state has changed. During a slow upload, also commits
+     * an unchanged state as a heartbeat.
+     */
     private void publish(UploadState state, UploadState shared, long version, long now) {
         boolean heartbeat = isSlow(segments, now) || (state.base() == null && isSlow(bases, now));
         if (publishing.isDone() && (heartbeat || !state.equals(shared))) {
@@ -325,7 +332,10 @@ final class UploadLoop {
         }
     }
 
-    /** Returns whether a job is due for a heartbeat. A job that has failed sends none, so that another member can try. */
+    /**
+     * Returns whether a running upload has been slow enough that the uploader should publish a heartbeat. Returns false
+     * if the job's previous upload failed, so that another member can take over.
+     */
     private boolean isSlow(UploadJob job, long now) {
         long quietNanos = Math.min(now - job.startNanos(), now - publishNanos);
         return job.isRunning()

@@ -52,9 +52,10 @@ public record UploadState(
     }
 
     /**
-     * The content of the cluster's timeline. A member of release 0.3 drops the components that it does not know when it publishes the state.
+     * A summary of the segments and base backups that have been uploaded to the cluster's timeline. A member of release
+     * 0.3 drops the components that it does not know when it publishes the state.
      *
-     * @param targetId the ID in the timeline's marker
+     * @param targetId the random ID in the timeline's {@code TargetMarker} object
      * @param startIndex the log entry after which the segments have no gap
      * @param uploadedIndex the last log entry in a segment, or {@code startIndex}
      * @param uploadedHash the state hash after that entry; null if unknown
@@ -191,7 +192,10 @@ public record UploadState(
         return new UploadState(UUID.randomUUID().toString(), null, null, null, Map.of(), 0, 0);
     }
 
-    /** Returns the state of a cluster whose log does not continue its timeline, with a new history ID. */
+    /**
+     * Returns the state with a new history ID, for a cluster whose Raft log is not a continuation of the entries in its
+     * backup timeline.
+     */
     UploadState forked() {
         return new UploadState(UUID.randomUUID().toString(), history, uploader, null, Map.of(), 0, runningMillis);
     }

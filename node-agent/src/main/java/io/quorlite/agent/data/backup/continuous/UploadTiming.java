@@ -44,12 +44,15 @@ record UploadTiming(Duration interval, Duration retention) {
                 .plus(hasLog ? Duration.ZERO : interval.multipliedBy(6));
     }
 
-    /** Returns how long a member waits before it takes a role that no member holds. */
+    /** Returns how long a member waits before it becomes the uploader if the cluster has no uploader. */
     Duration claim(int rank) {
         return tick().multipliedBy(2L * rank);
     }
 
-    /** Returns how long a member whose own upload failed leaves the role to the others. */
+    /**
+     * Returns how long a member whose upload failed waits before it may become the uploader again, so that other
+     * members can try.
+     */
     Duration afterOwnFailure() {
         return interval.multipliedBy(12);
     }
@@ -64,17 +67,26 @@ record UploadTiming(Duration interval, Duration retention) {
         return interval.multipliedBy(2L << Math.min(failures, BACKOFF_DOUBLINGS_MAX));
     }
 
-    /** Returns the least time between two of the leader's time marks. */
+    /**
+     * Returns the minimum interval between two time marks: the system records with which the leader adds the times of
+     * changes to the Raft log.
+     */
     Duration markInterval() {
         return min(interval, Duration.ofSeconds(1));
     }
 
-    /** Returns how long an upload waits for the leader's time mark: 2 s by default. */
+    /**
+     * Returns how long an upload waits for the leader to record the times of the latest changes in the Raft log: 2 s by
+     * default.
+     */
     Duration markWait() {
         return markInterval().plus(tick()).plusMillis(500);
     }
 
-    /** Returns how often the uploader lists the newest segments and writes a head object: every minute by default. */
+    /**
+     * Returns how often the uploader lists the newest segments and writes a head object, which records the last
+     * uploaded log index: every minute by default.
+     */
     Duration headInterval() {
         return interval.multipliedBy(12);
     }

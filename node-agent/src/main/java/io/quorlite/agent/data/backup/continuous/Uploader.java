@@ -57,7 +57,10 @@ final class Uploader {
         this.clusterCa = clusterCa;
     }
 
-    /** Returns whether the newest segments have waited long enough for a head object. */
+    /**
+     * Returns whether it is time to write a head object, which records the last uploaded log index, for segments that
+     * no such object covers yet.
+     */
     boolean isHeadDue() {
         return headMissing && isCheckDue();
     }
@@ -226,11 +229,14 @@ final class Uploader {
         try {
             return context.settings().includeCa() && !Arrays.equals(storedCa, clusterCa.call());
         } catch (Exception e) {
-            return true; // the upload reports the error
+            return true; // attempt the CA upload, which then reports this error
         }
     }
 
-    /** Makes the next check of the CA read the target, where a lifecycle rule may have deleted it. */
+    /**
+     * Clears the cached copy of the uploaded CA, so that the next check reads the backup target. An S3 lifecycle rule
+     * may have deleted the CA there.
+     */
     void recheckCa() {
         storedCa = null;
     }

@@ -72,7 +72,8 @@ public enum SnapshotArchive {
         if ((magic & 0xFFFF) == GZIPInputStream.GZIP_MAGIC) {
             return GZIP;
         }
-        if (magic == 0x04034B50 || magic == 0x06054B50) { // an entry, or the end of an empty archive
+        if (magic == 0x04034B50
+                || magic == 0x06054B50) { // zip signatures: a file entry, or the end record of an empty zip
             return ZIP;
         }
         // pzstd starts a file with a skippable frame, which has one of 16 magic numbers

@@ -64,7 +64,7 @@ final class DirectoryTarget implements BackupTarget {
             if (names.size() < wanted) {
                 break;
             }
-            from = names.last(); // some names were folders, or have just been deleted
+            from = names.last(); // list more: some names were folders or have just been deleted
         }
         return objects;
     }
@@ -140,7 +140,7 @@ final class DirectoryTarget implements BackupTarget {
                 while (copied < in.size()) {
                     requireUsable();
                     copied += in.transferTo(copied, CHUNK_BYTES, out);
-                    out.force(false); // in chunks, so that the Raft log's fsync never waits for a whole backup
+                    out.force(false); // sync each chunk, so that Raft log fsyncs never wait for a whole file
                     progress.accept(copied);
                 }
                 out.force(true);

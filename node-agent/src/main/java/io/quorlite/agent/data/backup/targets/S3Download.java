@@ -41,7 +41,7 @@ final class S3Download extends InputStream {
     }
 
     private ResponseInputStream<GetObjectResponse> get(GetObjectRequest range) {
-        // without the SDK's timer for an unread stream, which needs a thread
+        // Duration.ZERO disables the SDK's timeout for unread streams, which would need an extra thread
         return client.getObject(range, ResponseTransformer.toInputStream(Duration.ZERO));
     }
 
@@ -109,7 +109,7 @@ final class S3Download extends InputStream {
         try {
             body.close();
         } catch (IOException | RuntimeException e) {
-            body.abort(); // the caller has all the bytes that it wanted
+            body.abort(); // ignore the error: the caller has already read what it needs
         }
     }
 }

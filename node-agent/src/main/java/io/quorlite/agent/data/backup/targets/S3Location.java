@@ -10,9 +10,15 @@ import java.util.regex.Pattern;
  */
 public record S3Location(String bucket, String key) {
     private static final String SCHEME = "s3://";
-    /** Wider than Amazon's rule for new buckets, because old buckets and other servers have such names. */
+    /**
+     * The pattern for bucket names. It is more permissive than Amazon's rule for new buckets, because old buckets and
+     * other S3 servers have names that break that rule.
+     */
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,254}");
-    /** Leaves space for an object's name within S3's limit of 1,024 bytes for a key. */
+    /**
+     * The maximum length of the key in a URL, in bytes. It leaves space to append an object's name within S3's key
+     * limit of 1,024 bytes.
+     */
     private static final int KEY_BYTES_MAX = 800;
 
     /**

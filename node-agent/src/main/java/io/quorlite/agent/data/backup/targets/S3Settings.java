@@ -91,7 +91,10 @@ public record S3Settings(
         }
     }
 
-    /** Parses an endpoint. A host name alone means HTTPS. The exception's message omits the text. */
+    /**
+     * Parses an endpoint. A host name alone means HTTPS. If the endpoint is invalid, the exception's message does not
+     * quote it, because it may contain a secret.
+     */
     public static URI parseEndpoint(String text) {
         if (text.contains("@")) {
             throw new IllegalArgumentException("cannot contain credentials; put them in an AWS credentials file");
@@ -99,7 +102,10 @@ public record S3Settings(
         return url(text.replaceAll("/+$", ""), "https", "must be a URL such as https://s3.example.com:9000");
     }
 
-    /** Parses a proxy's URL. A host name alone means HTTP. The exception's message omits the text. */
+    /**
+     * Parses a proxy's URL. A host name alone means HTTP. If the endpoint is invalid, the exception's message does not
+     * quote it, because it may contain a secret.
+     */
     public static URI parseProxy(String text) {
         String problem = "must be a URL such as http://proxy.example.com:3128; percent-encode a user name and password";
         URI proxy = url(text, "http", problem);
@@ -122,7 +128,8 @@ public record S3Settings(
         try {
             url = new URI(text.contains("://") ? text : defaultScheme + "://" + text);
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(problem); // without the cause, which quotes the URL
+            throw new IllegalArgumentException(
+                    problem); // omit the cause: it quotes the URL, which may contain a secret
         }
         if (!List.of("http", "https").contains(String.valueOf(url.getScheme()))
                 || url.getHost() == null

@@ -71,7 +71,7 @@ final class S3Target implements BackupTarget {
         forEachPage(folder, after, page -> {
             for (S3Object object : page.contents()) {
                 String name = object.key().substring(prefixChars);
-                // not the empty object with which a console marks a folder
+                // skip the empty placeholder objects that S3 web consoles create for folders
                 if (ObjectNames.isValid(name) && name.compareTo(after) > 0) {
                     objects.add(new StoredObject(name, object.size(), object.lastModified()));
                 }
@@ -132,7 +132,7 @@ final class S3Target implements BackupTarget {
 
     @Override
     public Optional<StoredObject> find(String name) throws IOException {
-        // GET instead of HEAD, whose errors have no body that tells a missing bucket from a missing key
+        // use GET, because a HEAD error has no body and so cannot distinguish a missing bucket from a missing key
         try (S3Download download = call("read", name, client -> download(client, name, null))) {
             GetObjectResponse response = download.response();
             return Optional.of(new StoredObject(
@@ -150,7 +150,7 @@ final class S3Target implements BackupTarget {
             try (InputStream in = download(client, name, "bytes=0-" + (bytes - 1))) {
                 return in.readNBytes(bytes);
             } catch (S3Exception e) {
-                if (e.statusCode() == 416) { // an empty object satisfies no range
+                if (e.statusCode() == 416) { // 416 (range not satisfiable) means that the object is empty
                     return new byte[0];
                 }
                 throw e;
@@ -166,7 +166,7 @@ final class S3Target implements BackupTarget {
                 .build();
         S3Download download = new S3Download(client, request, limits.attempts(), e -> failure("read", name, e));
         if (Objects.equals(download.response().contentLength(), 0L) && !isListed(client, request.key())) {
-            download.close(); // SeaweedFS responds for a folder as for an empty object
+            download.close(); // SeaweedFS returns a folder as if it were an empty object
             throw new NoSuchFileException(location(name));
         }
         return download;
@@ -209,7 +209,11 @@ final class S3Target implements BackupTarget {
         }
     }
 
-    /** Deletes objects with one request. Returns the names that need a request of their own, to get its error. */
+    /**
+     * Deletes objects with one DeleteObjects request. Returns an empty list on success. If any deletion fails or the
+     * server rejects batch deletion, returns all names; the caller then deletes them one by one, which reveals each
+     * object's error.
+     */
     private List<String> deleteBatch(List<String> names) throws IOException {
         List<ObjectIdentifier> keys = names.stream()
                 .map(name -> ObjectIdentifier.builder().key(key(name)).build())
@@ -234,7 +238,7 @@ final class S3Target implements BackupTarget {
         try {
             client.deleteObject(request -> request.bucket(bucket).key(key));
         } catch (NoSuchKeyException e) {
-            return; // unlike S3, some servers report a missing key
+            return; // already deleted; unlike S3, some servers report that as an error
         }
     }
 

@@ -106,7 +106,7 @@ final class S3Upload {
                     .uploadId(uploadId)
                     .overrideConfiguration(call -> call.apiCallTimeout(ABORT_TIMEOUT)));
         } catch (RuntimeException e) {
-            return; // the upload's own failure is reported, and discardUnfinished deletes the parts later
+            return; // report only the upload's error; discardUnfinished cleans up later
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -51,11 +51,14 @@ final class UnfinishedUploads {
                         request -> request.bucket(bucket).key(upload.key()).uploadId(upload.uploadId()));
             }
         } catch (NoSuchUploadException e) {
-            return; // finished or aborted since the listing
+            return; // the upload was completed or aborted after it was listed
         }
     }
 
-    /** Some servers, such as SeaweedFS, omit the start time. The time of the first part then stands in for it. */
+    /**
+     * Returns the start time of an upload. If the server omits it, as SeaweedFS does, returns the time of the upload's
+     * first part.
+     */
     private Optional<Instant> began(MultipartUpload upload) {
         if (upload.initiated() != null) {
             return Optional.of(upload.initiated());

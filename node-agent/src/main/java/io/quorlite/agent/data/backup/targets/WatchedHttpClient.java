@@ -105,7 +105,8 @@ final class WatchedHttpClient implements SdkHttpClient {
             blocked.add(this);
             try {
                 if (closed) {
-                    throw new IllegalStateException("the S3 client is closed"); // unchecked, so not retried
+                    throw new IllegalStateException(
+                            "the S3 client is closed"); // an unchecked exception, so that the SDK does not retry
                 }
                 if (idle) {
                     LockSupport.unpark(watchdog);
@@ -175,7 +176,7 @@ final class WatchedHttpClient implements SdkHttpClient {
                         return true;
                     });
                 } catch (IOException | RuntimeException e) {
-                    abort(); // the caller has all the bytes that it wanted
+                    abort(); // ignore the error: the caller has already read what it needs
                 }
             }
         }
