@@ -133,11 +133,11 @@ class ReleaseScriptsTest {
                 tar -czf image/blobs/sha256/1 tree
                 echo '{}' >image/blobs/sha256/2
                 tar -cf out/i.oci.tar -C image blobs
-                dist/bin/check-leaks out /home/builder/
+                MVNW_REPOURL=https://mirror.example/maven dist/bin/check-leaks out /home/builder/
                 """;
 
         shell(release.formatted("/opt/quorlite/lib")).expect(0, "a release without leaks");
-        for (String leak : new String[] {"/home/builder/", "//repo1.maven.org"}) {
+        for (String leak : new String[] {"/home/builder/", "//mirror.example"}) {
             assertThat(shell(release.formatted("file:" + leak)).expect(1, leak).err())
                     .contains(
                             "a.tar.gz/tree/datastore-core-1.jar/text:" + leak,
