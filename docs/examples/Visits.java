@@ -51,7 +51,7 @@ public class Visits {
                 write(database, id, name);
                 return;
             } catch (SQLException e) {
-                // 40001: nothing was kept. 08…: no leader yet, or nobody knows whether it was kept.
+                // 40001: the transaction was rolled back. 08…: no leader yet, or the outcome is unknown.
                 if (!e.getSQLState().equals("40001") && !e.getSQLState().startsWith("08")) {
                     throw new IllegalStateException(e);
                 }

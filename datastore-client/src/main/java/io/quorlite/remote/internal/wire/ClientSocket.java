@@ -15,8 +15,9 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A TCP or Unix socket with its own selector. A blocking socket would not do: an interrupt closes it, but must only
- * cancel the statement, and its writes have no timeout. Thread-safe, but only one thread may wait at a time.
+ * A TCP or Unix socket with its own selector. A blocking socket has no write timeout, and closes if its thread is
+ * interrupted, whereas an interrupt should only cancel the running statement.
+ * Thread-safe, but only one thread may wait at a time.
  */
 final class ClientSocket implements ByteStream, AutoCloseable {
     private final SocketChannel channel;

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class Incarnations implements Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Incarnations.class);
 
-    /** The number of IDs above which those of removed members are forgotten. It keeps the handshake small. */
+    /** If more incarnation IDs are known, those of removed members are dropped, to keep the peer handshake small. */
     private static final int REMEMBERED_MAX = 1_000;
 
     private static final long SAVE_RETRY_SECONDS = 5;

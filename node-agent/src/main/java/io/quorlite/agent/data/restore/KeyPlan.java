@@ -78,7 +78,7 @@ public final class KeyPlan implements AutoCloseable {
         });
     }
 
-    /** Compares the keys that an earlier partial restore saved with those of the cluster. Other keys stay. */
+    /** Compares the keys in the undo file of a partial restore with the cluster's values. Ignores all other keys. */
     public void compare(UndoFile undo, Runnable step) throws IOException, SQLException {
         scannedPrefixes.addAll(undo.scannedPrefixes());
         etcdPrefixes.addAll(undo.etcdPrefixes());

@@ -24,7 +24,7 @@ public final class KeyGroups {
     private final KubernetesLayout layout;
 
     /**
-     * The subject of a row.
+     * The prefix, namespace, client or database that one row of a {@code top} table describes.
      *
      * @param name a prefix, which is empty for keys without a slash; a namespace; or the name of a client or database
      * @param resource the Kubernetes resource that a prefix stores, or null
