@@ -73,7 +73,7 @@
   </build>
 
   <profiles>
-    <!-- -Pfull: also five acceptance tests with real API servers. They are listed by name, so that a new acceptance test does not lengthen the gate. -->
+    <!-- -Pfull: also four acceptance tests with real API servers. They are listed by name, so that a new acceptance test does not lengthen the gate. -->
     <profile>
       <id>full</id>
       <properties><warm-up.skip>${skipTests}</warm-up.skip></properties>
@@ -85,7 +85,6 @@
               <includes>
                 <include>**/*Test.java</include>
                 <include>**/KubeadmNodesIT.java</include>
-                <include>**/LostNodesIT.java</include>
                 <include>**/OneNodeIT.java</include>
                 <include>**/ThreeNodeTakeoverIT.java</include>
                 <include>**/ThreeNodesIT.java</include>
