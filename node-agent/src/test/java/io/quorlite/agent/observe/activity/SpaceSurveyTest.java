@@ -75,10 +75,13 @@ class SpaceSurveyTest {
     @Test
     void manySmallPrefixesCountInTheirFirstLevel() {
         int users = SpaceSurvey.GROUPS_MAX + 500;
-        IntStream.range(0, users)
-                .mapToObj(i -> put("/users/" + i + "/name", 1))
-                .toList()
-                .forEach(CompletableFuture::join);
+        int inFlightMax = 250; // on a slow machine, the last write of one large burst would time out
+        for (int first = 0; first < users; first += inFlightMax) {
+            IntStream.range(first, Math.min(users, first + inFlightMax))
+                    .mapToObj(i -> put("/users/" + i + "/name", 1))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
         put("/users/whale/photo", 100_000).join();
 
         SpaceSurvey.Space space = survey.scan();
