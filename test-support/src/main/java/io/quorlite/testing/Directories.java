@@ -5,12 +5,14 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Helpers for copying and unpacking directories in tests. */
+/** Helpers for listing, copying and unpacking directories in tests. */
 public final class Directories {
     private Directories() {}
 
@@ -24,6 +26,25 @@ public final class Directories {
                 Files.copy(files, unpacked);
             }
         }
+    }
+
+    /** Returns the regular files below a directory. Unlike {@link Files#walk}, does not fail if a running member deletes a file meanwhile. */
+    public static List<Path> files(Path directory) throws IOException {
+        List<Path> files = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                if (Files.isRegularFile(entry)) {
+                    files.add(entry);
+                } else if (Files.isDirectory(entry)) {
+                    try {
+                        files.addAll(files(entry));
+                    } catch (NoSuchFileException gone) {
+                        // a temporary directory
+                    }
+                }
+            }
+        }
+        return files;
     }
 
     /** Copies a file or a directory tree. Skips files that a running member deletes during the copy. */

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
+import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Kills commands while they have a plaintext copy of an encrypted backup. */
@@ -48,12 +47,7 @@ class KilledBackupCommandTest {
     }
 
     private static boolean hasPlaintext(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.anyMatch(file -> Files.isRegularFile(file)
-                    && file.toFile().length() > 0
-                    && !file.toString().endsWith(".enc"));
-        } catch (UncheckedIOException e) {
-            return false; // the command renamed a file during the walk
-        }
+        return Directories.files(directory).stream()
+                .anyMatch(file -> file.toFile().length() > 0 && !file.toString().endsWith(".enc"));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -139,11 +139,10 @@ class FileUploadTest {
     }
 
     private static List<String> stagedFiles() throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
-            return files.map(Path::toString)
-                    .filter(path -> path.contains(".import-"))
-                    .toList();
-        }
+        return Directories.files(folder.resolve("data")).stream()
+                .map(Path::toString)
+                .filter(path -> path.contains(".import-"))
+                .toList();
     }
 
     private static void assertFails(ThrowingCallable call, String sqlState, String message) throws IOException {
