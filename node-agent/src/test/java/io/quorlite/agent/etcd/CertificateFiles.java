@@ -2,11 +2,11 @@ package io.quorlite.agent.etcd;
 
 import io.quorlite.agent.cluster.pki.IpLiteral;
 import io.quorlite.agent.cluster.pki.Pem;
+import io.quorlite.testing.TestKeys;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -34,7 +34,7 @@ final class CertificateFiles {
     private static final BouncyCastleProvider PARSER = new BouncyCastleProvider();
 
     private final Path directory;
-    private final KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
+    private final KeyPair keys = TestKeys.of("EC");
 
     CertificateFiles(Path directory) throws Exception {
         this.directory = Files.createDirectories(directory);
@@ -54,9 +54,7 @@ final class CertificateFiles {
 
     X509Certificate issue(String name, String algorithm, X500Name subject, List<Extension> extensions, String... hosts)
             throws Exception {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-        generator.initialize(algorithm.equals("RSA") ? 2048 : 256);
-        KeyPair own = generator.generateKeyPair();
+        KeyPair own = TestKeys.of(algorithm);
         X509v3CertificateBuilder builder = builder(subject, own);
         for (Extension extension : extensions) {
             builder.addExtension(extension);

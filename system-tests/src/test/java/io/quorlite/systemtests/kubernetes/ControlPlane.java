@@ -1,12 +1,12 @@
 package io.quorlite.systemtests.kubernetes;
 
 import io.quorlite.agent.cluster.pki.Pem;
+import io.quorlite.testing.TestKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -38,7 +38,7 @@ final class ControlPlane implements AutoCloseable {
         byte[] secret = new byte[16];
         new SecureRandom().nextBytes(secret);
         String token = HexFormat.of().formatHex(secret);
-        KeyPair keys = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+        KeyPair keys = TestKeys.of("RSA");
         Files.writeString(folder.resolve("sa.key"), Pem.of(keys.getPrivate()));
         Files.writeString(folder.resolve("tokens.csv"), token + ",admin,admin,system:masters\n");
         return new ControlPlane(folder, store, token);

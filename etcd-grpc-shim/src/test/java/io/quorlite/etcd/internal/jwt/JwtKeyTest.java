@@ -10,6 +10,7 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
+import io.quorlite.testing.TestKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -31,19 +32,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JwtKeyTest {
-    private static final KeyPair RSA = pair("RSA", null);
-    private static final KeyPair P256 = pair("EC", "secp256r1");
-    private static final KeyPair P384 = pair("EC", "secp384r1");
-    private static final KeyPair P521 = pair("EC", "secp521r1");
+    private static final KeyPair RSA = TestKeys.of("RSA");
+    private static final KeyPair P256 = ecPair("secp256r1");
+    private static final KeyPair P384 = ecPair("secp384r1");
+    private static final KeyPair P521 = ecPair("secp521r1");
 
-    private static KeyPair pair(String algorithm, @Nullable String curve) {
+    private static KeyPair ecPair(String curve) {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-            if (curve == null) {
-                generator.initialize(2048);
-            } else {
-                generator.initialize(new ECGenParameterSpec(curve));
-            }
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec(curve));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
@@ -238,7 +235,7 @@ class JwtKeyTest {
             case "rsa" -> RSA;
             case "p256" -> P256;
             case "p384" -> P384;
-            case "other" -> pair("EC", "secp256r1");
+            case "other" -> ecPair("secp256r1");
             default -> null;
         };
         if (keys == null) {

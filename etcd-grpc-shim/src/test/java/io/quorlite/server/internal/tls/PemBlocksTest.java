@@ -2,7 +2,7 @@ package io.quorlite.server.internal.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.KeyPairGenerator;
+import io.quorlite.testing.TestKeys;
 import java.security.PrivateKey;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
@@ -19,8 +19,7 @@ class PemBlocksTest {
     @ParameterizedTest
     @ValueSource(strings = {"EC", "RSA", "RSASSA-PSS", "Ed25519"})
     void readsAPkcs8KeyAfterOtherBlocks(String algorithm) throws Exception {
-        PrivateKey key =
-                KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
+        PrivateKey key = TestKeys.of(algorithm).getPrivate();
 
         assertThat(PemBlocks.privateKey(
                         block("EC PARAMETERS", "", new byte[] {5, 0}) + block("PRIVATE KEY", "", key.getEncoded())))
