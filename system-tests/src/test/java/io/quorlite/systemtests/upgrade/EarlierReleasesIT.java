@@ -37,6 +37,7 @@ class EarlierReleasesIT {
     /** The first release with SQL databases, and the only one that replicates them by statements. */
     private static final Release STATEMENT_REPLICATION = new Release(0, 2);
 
+    private static final Release FIRST_WITH_QUOTAS = new Release(0, 4);
     private static final int VERSION_SKEW = 10;
     private static final int WRITES = 100;
     private static final long COMMAND_SECONDS = 120;
@@ -65,7 +66,13 @@ class EarlierReleasesIT {
                     killAllAndStartThisBuild(all);
                     writes.awaitMore(WRITES);
                     assertThat(clusterVersion(cluster)).isEqualTo(release.toString());
+                    String[] setQuota = {"quota", "set", "/tenant/", "--keys", "1"};
+                    if (release.compareTo(FIRST_WITH_QUOTAS) < 0) {
+                        assertThat(cluster.node(1).exits(VERSION_SKEW, setQuota).err())
+                                .contains("upgrade finalize");
+                    }
                     cluster.node(1).ok("upgrade", "finalize", "--yes");
+                    cluster.node(1).ok(setQuota);
                     assertThat(clusterVersion(cluster)).isEqualTo(Release.THIS.toString());
                     writes.awaitMore(WRITES);
                 }

@@ -3,7 +3,6 @@ package io.quorlite.systemtests.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cluster.pki.Pem;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
@@ -59,6 +58,7 @@ class FormerReleaseTest {
                 commandsWorkOnOlderNode(n1);
                 former.ok(n1, "sql", "--create", "app", "-c", "CREATE TABLE step (n INTEGER PRIMARY KEY)");
                 former.ok(n1, "sql", "app", "-c", SqlInsertLoad.CREATE_TABLE);
+                former.ok(n1, "quota", "set", "/tenant/", "--keys", "1");
                 String firstBase = awaitBaseBackup(backup);
                 try (SqlInsertLoad inserts = new SqlInsertLoad(cluster.nodes(1, 2, 3))) {
                     try (RecordedLoad load = new RecordedLoad(cluster, cluster.nodes(1, 2, 3))) {
@@ -126,11 +126,8 @@ class FormerReleaseTest {
 
     private static void finalizeUpgrade(AgentNode node, Release previous) throws Exception {
         assertThat(node.status().get("clusterVersion").getAsString()).isEqualTo(previous.toString());
-        assertThat(node.exits(ExitCode.VERSION_SKEW.number(), "quota", "set", "/tenant/", "--keys", "1")
-                        .err())
-                .contains("upgrade finalize");
         node.ok("upgrade", "finalize", "--yes");
-        node.ok("quota", "set", "/tenant/", "--keys", "1");
+        assertThat(node.ok("quota", "list").out()).contains("/tenant/");
         assertThat(node.status().get("clusterVersion").getAsString()).isEqualTo(Release.THIS.toString());
     }
 

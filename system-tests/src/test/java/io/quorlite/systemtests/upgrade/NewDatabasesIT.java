@@ -2,7 +2,6 @@ package io.quorlite.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.members.Release;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.Diagnostics;
@@ -16,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** New SQL databases in a cluster with members of release 0.3, which create them in the format of 0.2, while this build creates blank files. */
+/** New SQL databases in a cluster with members of the previous release. Each member creates its own blank file. */
 @RealTime
 @SafetyVerdict
 class NewDatabasesIT {
@@ -25,7 +24,7 @@ class NewDatabasesIT {
 
     @Test
     void firstWriteSucceedsWithEitherReleaseAsLeaderAfterSnapshotAndAfterRollback() throws Exception {
-        FormerBuild former = FormerBuild.of(new Release(0, 3));
+        FormerBuild former = FormerBuild.previous();
         try (AgentCluster cluster = AgentCluster.create()) {
             for (AgentNode node : cluster.nodes(1, 2, 3)) {
                 // Keep the log short, so that a joining member needs a snapshot.
@@ -43,7 +42,7 @@ class NewDatabasesIT {
                     old.ok("sql", database, "-c", "SELECT count(*) FROM sqlite_schema");
                 }
                 assertThat(blankFiles(upgraded)).isEqualTo(DATABASES.size());
-                assertThat(blankFiles(old)).isZero();
+                assertThat(blankFiles(old)).isEqualTo(DATABASES.size());
 
                 writeFirst(old, "old-leader");
                 writeFirst(upgraded, "new-leader");

@@ -17,6 +17,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -39,10 +40,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** Every kind of backup that a node of release 0.3 wrote restores with all its data. {@code README.md} next to {@code release-0.3.zip} describes the fixtures. */
+/** Every kind of backup that a node of release 0.3 or later wrote restores with all its data. {@code README.md} next to {@code release-0.3.zip} describes the fixtures. */
 @Timeout(120)
-class BackupsOfRelease03Test {
+class BackupsOfReleasesTest {
+    static final List<String> RELEASES = List.of("0.3", "0.4");
+
+    private static final PrefixQuota FIRST_QUOTA = new PrefixQuota(Bytes.utf8("/a/"), 0, 1, 0);
     private static final String ITEMS =
             "SELECT id || ' ' || substr(name, -5) || ' ' || length(name) FROM item ORDER BY id";
 
@@ -52,13 +58,14 @@ class BackupsOfRelease03Test {
     private Path unpacked;
 
     @BeforeEach
-    void unzipFixtures() throws IOException {
-        Directories.unzip(getClass(), "release-0.3.zip", temp);
+    void nameUnpackedFile() {
         unpacked = temp.resolve("unpacked.db");
     }
 
-    @Test
-    void restoresPlainBackupIntoRunningCluster() throws Exception {
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void restoresPlainBackupIntoRunningCluster(String release) throws Exception {
+        unzipFixtures(release);
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("running")))) {
             get(store.put(Op.Put.of(Bytes.utf8("replaced"), Bytes.utf8("1"))));
 
@@ -68,32 +75,40 @@ class BackupsOfRelease03Test {
         }
     }
 
-    @Test
-    void restoresCompressedBackup() throws Exception {
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void restoresCompressedBackup(String release) throws Exception {
+        unzipFixtures(release);
         assertThat(PackedBackup.unpack(temp.resolve("compressed.db.zst"), unpacked, null))
                 .isNull();
 
         try (Datastore store = restore(unpacked)) {
             assertDataOfRevision4(store);
+            assertThat(quotas(store)).isEqualTo(release.equals("0.3") ? List.of() : List.of(FIRST_QUOTA));
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @FieldSource("RELEASES")
     @Full
-    void restoresEncryptedBackupWithItsCa() throws Exception {
+    void restoresEncryptedBackupWithItsCa(String release) throws Exception {
+        unzipFixtures(release);
         assertCa(PackedBackup.unpack(temp.resolve("encrypted.db.enc"), unpacked, passphrase()));
 
         try (Datastore store = restore(unpacked)) {
             assertDataOfRevision4(store);
+            assertThat(quotas(store)).isEqualTo(release.equals("0.3") ? List.of() : List.of(FIRST_QUOTA));
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @FieldSource("RELEASES")
     @Full
-    void restoresContinuousBackupToRevisionAndToLatestState() throws Exception {
+    void restoresFirstTimelineToRevisionAndToItsEnd(String release) throws Exception {
+        unzipFixtures(release);
         Path latest = temp.resolve("latest.db");
         try (BackupTarget target = BackupTargets.open(temp.resolve("continuous"))) {
-            Recovery recovery = new Recovery(target, passphrase(), new FailOnWarning());
+            Recovery recovery = new Recovery(target, passphrase(), new FailOnWarning(), Recovery.Options.of(1, false));
             assertCa(recovery.clusterCa());
             recovery.rebuild(RecoveryPoint.atRevision(4), unpacked);
             recovery.rebuild(RecoveryPoint.LATEST, latest);
@@ -101,6 +116,7 @@ class BackupsOfRelease03Test {
 
         try (Datastore store = restore(unpacked)) {
             assertDataOfRevision4(store);
+            assertThat(quotas(store)).isEqualTo(release.equals("0.3") ? List.of() : List.of(FIRST_QUOTA));
         }
         try (Datastore store = restore(latest)) {
             assertThat(keys(store))
@@ -111,6 +127,42 @@ class BackupsOfRelease03Test {
             assertThat(rows(store, "shop", ITEMS)).containsExactly("2 Grüße 5", "3 tbolt 800000");
             assertThat(rows(store, "notes", "SELECT body FROM note('raft')")).containsExactly("raft and sqlite");
         }
+    }
+
+    @Test
+    @Full
+    void restoresSecondTimelineWithItsRaisedRevisionAndQuotas() throws Exception {
+        long raised = 1_000_000_000_000L;
+        unzipFixtures("0.4");
+        try (BackupTarget target = BackupTargets.open(temp.resolve("continuous"))) {
+            Recovery recovery = new Recovery(target, passphrase(), new FailOnWarning());
+            assertThat(recovery.rebuild(RecoveryPoint.LATEST, unpacked).timeline())
+                    .isEqualTo(2);
+            assertCa(recovery.clusterCa());
+        }
+
+        try (Datastore store = restore(unpacked)) {
+            assertThat(keys(store))
+                    .extracting(KeyValue::key, KeyValue::value, KeyValue::modRevision)
+                    .containsExactly(
+                            tuple(Bytes.utf8("a"), Bytes.utf8("2"), 4L),
+                            tuple(Bytes.utf8("c"), Bytes.utf8("4"), 157_602_499_176L),
+                            tuple(Bytes.utf8("d"), Bytes.utf8("5"), raised + 1),
+                            tuple(Bytes.utf8("leased"), Bytes.utf8("x"), 3L));
+            assertThat(store.revision()).isGreaterThan(raised);
+            assertThat(quotas(store)).containsExactly(FIRST_QUOTA, new PrefixQuota(Bytes.utf8("/b/"), 1_000, 0, 0));
+            assertThat(store.databases().names()).containsExactly("shop");
+            assertThat(rows(store, "shop", ITEMS))
+                    .containsExactly("1 nut 3", "2 Grüße 5", "3 tbolt 800000", "4 later 5");
+        }
+    }
+
+    private void unzipFixtures(String release) throws IOException {
+        Directories.unzip(getClass(), "release-" + release + ".zip", temp);
+    }
+
+    private static List<PrefixQuota> quotas(Datastore store) {
+        return PrefixQuota.in(store.system().list(PrefixQuota.RECORDS));
     }
 
     private Passphrase passphrase() throws IOException {
@@ -163,7 +215,7 @@ class BackupsOfRelease03Test {
         return rows;
     }
 
-    /** Fails the test if the replay warns, for example because a state hash differs from the one that release 0.3 recorded. */
+    /** Fails the test if the replay warns, for example because a state hash differs from the one that the release recorded. */
     private static final class FailOnWarning implements Recovery.Listener {
         @Override
         public void step(String text, long done, long total) {}
