@@ -77,6 +77,7 @@ class EtcdCommandTest {
             assertThat(http(metricsPort, "POST /v3/maintenance/status", "any")).startsWith("HTTP/1.1 404");
             assertThat(http(member.clientPort, "GET /health", "localhost:1")).startsWith("HTTP/1.1 200");
             assertThat(http(member.clientPort, "GET /health", "rebound.test")).startsWith("HTTP/1.1 421");
+            assertThat(requestFromWebPage(member)).startsWith("HTTP/1.1 200");
 
             EtcdProcess.etcdctl(socket, "put key before");
             killWatchingClient(member);
@@ -128,11 +129,13 @@ class EtcdCommandTest {
             member.start(
                             "--listen-client-urls=" + String.join(",", https, member.clientUrl(), socket),
                             "--auto-tls",
+                            "--cors=https://none.invalid",
                             "--client-cert-auth",
                             "--trusted-ca-file=" + trusted,
                             "--bcrypt-cost=4")
                     .awaitReady();
             assertThat(member.output()).contains("without TLS");
+            assertThat(requestFromWebPage(member)).startsWith("HTTP/1.1 403");
             for (String command : ("user add root:secret; user grant-role root root; user add app --no-password;"
                             + " role add own; role grant-permission own readwrite app; user grant-role app own; auth enable")
                     .split("; ")) {
@@ -173,6 +176,10 @@ class EtcdCommandTest {
         return CommandResult.run(Launcher.path(), folder, all)
                 .expect(exitCode, arguments[0])
                 .all();
+    }
+
+    private static String requestFromWebPage(EtcdProcess member) throws IOException {
+        return http(member.clientPort, "POST /v3/maintenance/status", "localhost\r\nOrigin: https://example.org");
     }
 
     /** Sends a request with any Host header, and returns the response. */
