@@ -19,6 +19,7 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
+import io.quorlite.testing.Seeds;
 import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.net.URI;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs libSQL's clients against the SQL ports of three nodes. The programs are in {@code src/test/sql-clients}, and get
@@ -175,6 +177,20 @@ class SqlClientsTest {
                         "django-venv/bin/python",
                         CLIENTS.resolve("check_django.py").toString()))))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"settings", "settings_libsql"})
+    void djangoRecipeCommitsAndReadsTheSameRowsAsSqlite(String settings) throws Exception {
+        List<String> line = new ArrayList<>(List.of(
+                "django-venv/bin/python",
+                CLIENTS.resolve("check_django_recipe.py").toString(),
+                settings));
+        for (long seed : Seeds.take(20)) {
+            line.add(Long.toString(seed));
+        }
+
+        assertThat(output(start(line))).matches("compared \\d+ scenarios");
     }
 
     @Test
