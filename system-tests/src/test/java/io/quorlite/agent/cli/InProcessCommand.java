@@ -21,7 +21,7 @@ public final class InProcessCommand {
     /** The commands that do not read standard input, use the terminal, handle signals or replace the node's binary. */
     private static final Set<String> SUPPORTED = Set.of(
             "add-node backup certs compact config defrag demote drain events init join kv leave members move-leader promote"
-                    .concat(" recover remove-node reset restore start status stop token top undrain weight")
+                    .concat(" quota recover remove-node reset restore start status stop token top undrain weight")
                     .split(" ", -1));
 
     static {
@@ -30,8 +30,10 @@ public final class InProcessCommand {
 
     private InProcessCommand() {}
 
-    public static boolean supports(String command) {
-        return SUPPORTED.contains(command);
+    public static boolean supports(String... arguments) {
+        boolean isSqlWithoutInput =
+                arguments[0].equals("sql") && List.of(arguments).contains("-c");
+        return isSqlWithoutInput || SUPPORTED.contains(arguments[0]);
     }
 
     /** Returns the full names of all visible commands that have no subcommands, such as {@code backup create}. */

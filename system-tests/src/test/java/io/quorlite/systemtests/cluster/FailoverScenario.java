@@ -7,16 +7,11 @@ import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.Diagnostics;
 import io.quorlite.systemtests.fixture.SteadyWrites;
 import io.quorlite.testing.Effort;
-import io.quorlite.testing.Full;
-import io.quorlite.testing.RealTime;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 /** Three nodes under load go through a rolling restart, and then through repeated kills of the leader. */
-@Full
-@RealTime
-class FailoverTest {
+final class FailoverScenario {
     private static final int KILLS = Integer.getInteger("failover.kills", Effort.of(3));
     private static final int WRITES = Effort.of(200);
 
@@ -29,25 +24,24 @@ class FailoverTest {
     /** If writes pause for longer than this without any fault, the machine is too busy for timing assertions. */
     private static final long BUSY_MILLIS = 150;
 
-    @Test
-    void writesContinueThroughRollingRestartsAndLeaderKills() throws Exception {
-        try (AgentCluster cluster = AgentCluster.of(3)) {
-            List<AgentNode> all = cluster.nodes(1, 2, 3);
-            Diagnostics.saveOnFailure(cluster, () -> {
-                try (SteadyWrites writes = SteadyWrites.begin("failover", all)) {
-                    writes.awaitMore(WRITES);
-                    rollingRestart(cluster, writes);
-                    losingLeaders(cluster, writes);
-                    writes.giveUp();
-                    assertThat(writes.failed())
-                            .as("writes that an ordinary retry did not mend; retried: " + writes.retried())
-                            .isEmpty();
-                    for (AgentNode node : all) {
-                        node.awaitHas(writes.acknowledged());
-                    }
+    private FailoverScenario() {}
+
+    static void run(AgentCluster cluster) throws Exception {
+        List<AgentNode> all = cluster.nodes(1, 2, 3);
+        Diagnostics.saveOnFailure(cluster, () -> {
+            try (SteadyWrites writes = SteadyWrites.begin("failover", all)) {
+                writes.awaitMore(WRITES);
+                rollingRestart(cluster, writes);
+                losingLeaders(cluster, writes);
+                writes.giveUp();
+                assertThat(writes.failed())
+                        .as("writes that an ordinary retry did not mend; retried: " + writes.retried())
+                        .isEmpty();
+                for (AgentNode node : all) {
+                    node.awaitHas(writes.acknowledged());
                 }
-            });
-        }
+            }
+        });
     }
 
     private static void rollingRestart(AgentCluster cluster, SteadyWrites writes) throws Exception {
