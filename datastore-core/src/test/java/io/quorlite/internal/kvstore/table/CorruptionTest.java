@@ -16,9 +16,9 @@ import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.system.SystemRecord;
+import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Seeds;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Corrupts the database file and checks that the store either returns correct data or fails. */
-@SingleJdk
 class CorruptionTest {
     private static final long SEED = 20261120 + Seeds.first();
 
@@ -107,7 +106,8 @@ class CorruptionTest {
         Random random = new Random(SEED);
         List<String> rows = allRows(file);
         int found = 0;
-        for (int i = 0; i < 3000; i++) {
+        int flips = Effort.of(3000);
+        for (int i = 0; i < flips; i++) {
             long at = (long) (random.nextDouble() * Files.size(file));
             int bit = random.nextInt(8);
             flip(file, at, bit);
@@ -121,7 +121,7 @@ class CorruptionTest {
             }
             flip(file, at, bit);
         }
-        assertThat(found).isGreaterThan(1500); // most of the file is rows
+        assertThat(found).isGreaterThan(flips / 2); // most of the file is rows
         assertThat(CopyVerifier.verify(file).position()).isEqualTo(position);
     }
 
