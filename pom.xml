@@ -74,6 +74,8 @@
     <test.order>alphabetical</test.order>
     <!-- JVMs for the tests of a module -->
     <test.forks>1</test.forks>
+    <!-- whether the compiler runs Error Prone and NullAway; the profile checks sets it -->
+    <compiler.checks>false</compiler.checks>
   </properties>
 
   <dependencyManagement>
@@ -229,6 +231,28 @@
         </executions>
       </plugin>
 
+      <!-- The compiler skips a class that is up to date, even if a build without checks, such as the launcher's, has compiled it. Such a build
+           therefore deletes a marker file, and a build with checks compiles everything again if the marker is missing. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>unchecked-classes</id><phase>initialize</phase><goals><goal>run</goal></goals>
+            <configuration>
+              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                <property name="marker" value="${project.build.directory}/classes-checked"/>
+                <available property="checked" file="${marker}"/>
+                <delete unless:true="${compiler.checks}" file="${marker}" quiet="true"/>
+                <sequential if:true="${compiler.checks}" unless:set="checked">
+                  <delete><fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class"/></delete>
+                  <touch file="${marker}" verbose="false"/>
+                </sequential>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
@@ -297,6 +321,7 @@
     <profile>
       <id>checks</id>
       <activation><property><name>!node.only</name></property></activation>
+      <properties><compiler.checks>true</compiler.checks></properties>
       <build>
         <plugins>
           <plugin>
@@ -404,7 +429,7 @@
       <modules><module>dist</module></modules>
     </profile>
 
-    <!-- -Dsecond.jdk=<its home>: repeats the quick tests on another JDK, except those tagged single-jdk -->
+    <!-- -Dsecond.jdk=<its home>: repeats the quick tests with the annotation JdkSensitive on another JDK -->
     <profile>
       <id>second-jdk</id>
       <activation><property><name>second.jdk</name></property></activation>
@@ -419,9 +444,10 @@
                   <jvm>${second.jdk}/bin/java</jvm>
                   <environmentVariables><JAVA_HOME>${second.jdk}</JAVA_HOME></environmentVariables>
                   <reportsDirectory>${project.build.directory}/surefire-reports-second-jdk</reportsDirectory>
-                  <excludedGroups>full,hunt,single-jdk</excludedGroups>
-                  <!-- quick tests seldom wait, and each further JVM has to warm up -->
-                  <forkCount>2</forkCount>
+                  <groups>jdk-sensitive</groups>
+                  <excludedGroups>full,hunt</excludedGroups>
+                  <!-- each further JVM would take longer to warm up than to run its share of these tests -->
+                  <forkCount>1</forkCount>
                   <systemPropertyVariables><test.share>0.1</test.share></systemPropertyVariables>
                 </configuration>
               </execution>

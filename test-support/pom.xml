@@ -23,7 +23,6 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>provided</scope></dependency>
     <!-- for JitterAgent; AssertJ puts it on the class path of all tests -->
     <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><scope>provided</scope></dependency>
 

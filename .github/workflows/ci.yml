@@ -87,6 +87,7 @@ jobs:
           path: |
             */target/test-failures/
             */target/surefire-reports*/
+            target/newest-jdk-tests/*/target/test-failures/
             jepsen-style-tests/target/faults/**/*.html
             jepsen-style-tests/target/faults/**/*.json*
             jepsen-style-tests/target/faults/**/logs/

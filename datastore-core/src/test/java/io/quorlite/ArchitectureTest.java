@@ -19,7 +19,6 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.quorlite.testing.SingleJdk;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(
         packages = "io.quorlite",
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.ThisModule.class})
-@SingleJdk
 class ArchitectureTest {
     private static final String[] DETERMINISTIC = packages(
             "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.statemachine");

@@ -17,6 +17,7 @@ import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.watch.WatchMessage;
 import io.quorlite.watch.WatchRequest;
 import io.quorlite.watch.WatchSink;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An application written against the API of release 0.1. Never change it to make it compile or pass: it stands for
  * existing applications, which must keep working unchanged.
  */
+@JdkSensitive
 class EmbeddingProgramTest {
     private static final Bytes KEY = Bytes.utf8("key");
 

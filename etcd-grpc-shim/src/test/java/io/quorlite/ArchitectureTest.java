@@ -16,13 +16,11 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.quorlite.testing.SingleJdk;
 import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(
         packages = {"io.quorlite.etcd", "io.quorlite.server"},
         importOptions = ImportOption.DoNotIncludeTests.class)
-@SingleJdk
 class ArchitectureTest {
     private static final String GENERATED = "io.quorlite.etcd.proto..";
 

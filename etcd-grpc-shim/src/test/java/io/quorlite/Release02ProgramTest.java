@@ -18,6 +18,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testkit.TestCluster;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 class Release02ProgramTest {
     private static final Bytes KEY = Bytes.utf8("key");
 

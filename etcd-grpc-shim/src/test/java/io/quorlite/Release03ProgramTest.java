@@ -13,6 +13,7 @@ import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.net.URI;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 class Release03ProgramTest {
     @TempDir
     Path temp;

@@ -16,6 +16,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RealTime
 @SafetyVerdict
 @Timeout(120)
+@JdkSensitive
 class Release04ProgramTest {
     private static final Duration TTL = Duration.ofMinutes(1);
     private static final Op.Put WRITE = Op.Put.of(Bytes.utf8("key"), Bytes.utf8("1"));

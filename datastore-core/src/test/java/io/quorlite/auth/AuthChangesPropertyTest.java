@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.auth.Permission.Access;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
-import io.quorlite.testing.SingleJdk;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -18,7 +17,6 @@ import net.jqwik.api.Property;
  * Applies random auth changes, and checks both the incrementally updated state and the state reloaded from records
  * against a simple model.
  */
-@SingleJdk
 class AuthChangesPropertyTest {
     private static final List<String> NAMES = List.of("root", "a", "b", "c");
     private static final List<String> KEYS = List.of("k", "l", "m", "n");

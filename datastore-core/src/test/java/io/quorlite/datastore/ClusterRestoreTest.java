@@ -19,7 +19,6 @@ import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import io.quorlite.watch.WatchMessage;
 import io.quorlite.watch.WatchRequest;
 import io.quorlite.watch.WatchStream;
@@ -40,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 @Full
 class ClusterRestoreTest {
     @TempDir

@@ -12,6 +12,7 @@ import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a single member with a real Raft log. */
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 class DatastoreTest {
     @TempDir
     Path temp;

@@ -11,6 +11,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
+import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The directory of a killed member with a saved key index and quotas opens with all its data. {@code golden/v4/README.md} describes the fixture. */
 @Timeout(60)
+@JdkSensitive
 class DirectoryOfVersion04Test {
     @TempDir
     Path directory;
@@ -76,7 +78,10 @@ class DirectoryOfVersion04Test {
             assertThat(put(again, "/a/1", "after")).isEqualTo(615);
             assertThat(again.version().current()).isEqualTo(Release.THIS);
             assertQuotas(again);
-            DatabasesTest.run(again, "shop", "INSERT INTO item VALUES ('orphan', 'no such item')");
+            try (Connection shop = again.databases().dataSource("shop").getConnection()) {
+                assertThat(shop.createStatement().executeUpdate("INSERT INTO item VALUES ('orphan', 'no such item')"))
+                        .isOne();
+            }
             assertThat(values(again, "blank", "SELECT body FROM note")).containsExactly("first");
         }
     }

@@ -12,6 +12,7 @@ import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.replication.ProposalListener;
 import io.quorlite.replication.ReplicationException;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 @RealTime
+@JdkSensitive
 class InterruptedCloseTest {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 

@@ -13,13 +13,11 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.quorlite.testing.SingleJdk;
 import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(
         packages = "io.quorlite.jdbc",
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.ThisModule.class})
-@SingleJdk
 class ArchitectureTest {
     /** Excludes the session packages, which belong to {@code datastore-sql-protocol}. */
     static final class ThisModule implements ImportOption {

@@ -3,6 +3,7 @@ package io.quorlite.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.jdbc.session.PlainSessionSource;
+import io.quorlite.testing.JdkSensitive;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that every getter matches sqlite-jdbc for every storage class, except for the differences listed here. */
+@JdkSensitive
 class ConversionsTest {
     private static final String[] VALUES = {
         "null",

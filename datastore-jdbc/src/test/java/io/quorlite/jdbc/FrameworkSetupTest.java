@@ -3,7 +3,6 @@ package io.quorlite.jdbc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -21,7 +20,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests the configuration lines in docs/guides/sql-frameworks.md for frameworks that do not recognize the URL. */
-@SingleJdk
 class FrameworkSetupTest {
     @TempDir
     Path temp;

@@ -15,7 +15,6 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that the locks and elections of an embedding application share their queues with the real etcdctl. */
 @Timeout(120)
 @RealTime
-@SingleJdk
 class EmbeddedLocksWithEtcdctlTest {
     private static final Duration TTL = Duration.ofMinutes(10);
 

@@ -29,7 +29,6 @@ import io.quorlite.etcd.proto.rpc.WatchResponse;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class EtcdResponseParityTest {
     @TempDir
     Path directory;

@@ -24,7 +24,6 @@ import io.quorlite.etcd.proto.rpc.SnapshotRequest;
 import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.reference.ScrapedMetrics;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the alarms, hashes, lists and metrics that operators' tools expect from etcd 3.7. */
 @Timeout(60)
 @RealTime
-@SingleJdk
 class MaintenanceParityTest {
     private static final int QUOTA_BYTES = 1_000_000;
 

@@ -12,7 +12,6 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests etcd's methods as JSON over a WebSocket, with the JDK's client. */
 @Timeout(60)
 @RealTime
-@SingleJdk
 class WebSocketTest {
     private static final String UI = "https://ui.example.org";
     private static final String WATCH = "{\"create_request\":{\"key\":\"Zm9v\"}}";

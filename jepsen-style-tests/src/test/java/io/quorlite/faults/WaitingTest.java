@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.quorlite.testing.InconclusiveError;
-import io.quorlite.testing.SingleJdk;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-@SingleJdk
 class WaitingTest {
     private static boolean fails(Status status) {
         throw status.asRuntimeException();

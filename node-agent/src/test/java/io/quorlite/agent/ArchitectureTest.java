@@ -20,13 +20,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.support.http.Json;
-import io.quorlite.testing.SingleJdk;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Enforces the allowed dependencies between the agent's packages. */
 @AnalyzeClasses(packages = "io.quorlite.agent", importOptions = ImportOption.DoNotIncludeTests.class)
-@SingleJdk
 class ArchitectureTest {
     /** The packages that each package may import, besides {@code support.error}, {@code support.progress} and {@code support.records}. A name includes its subpackages. */
     private static final String IMPORTS = """

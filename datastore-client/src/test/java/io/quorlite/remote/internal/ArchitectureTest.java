@@ -11,11 +11,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.quorlite.testing.SingleJdk;
 import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(packages = "io.quorlite.remote", importOptions = ImportOption.DoNotIncludeTests.class)
-@SingleJdk
 class ArchitectureTest {
     /**
      * The client runs in users' applications, so it must not pull in the datastore, SQLite, or a library whose

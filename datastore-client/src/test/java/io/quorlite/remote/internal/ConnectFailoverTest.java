@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorlite.jdbc.session.internal.SessionStream;
 import io.quorlite.jdbc.session.internal.grpc.SessionFrame;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 @RealTime
 @Timeout(120)
+@JdkSensitive
 class ConnectFailoverTest {
     @Test
     void triesNextHostIfConnectionIsLostDuringFirstRequest() throws IOException {

@@ -9,6 +9,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
+import io.quorlite.testing.JdkSensitive;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@JdkSensitive
 class EncryptedBackupTest {
     private static final String SECRET = "what a client stored";
 

@@ -11,7 +11,6 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +28,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-@SingleJdk
 class CommandCodecTest {
     private static final Bytes KEY = Bytes.utf8("/registry/pods/a");
     private static final Bytes VALUE = Bytes.utf8("value");

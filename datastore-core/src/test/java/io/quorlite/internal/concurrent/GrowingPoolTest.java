@@ -4,6 +4,7 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @RealTime
+@JdkSensitive
 class GrowingPoolTest {
     private final GrowingPool pool = new GrowingPool(3, 1, Duration.ofMinutes(1), Thread::new);
     private final Semaphore ends = new Semaphore(0);

@@ -2,6 +2,7 @@ package io.quorlite.internal.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 @RealTime
+@JdkSensitive
 class NodeThreadsTest {
     /** The task may be writing a file, which an interrupt would close. */
     @Test

@@ -3,7 +3,6 @@ package io.quorlite.internal.integrity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Test;
  * used, and snapshots are sent between members. A member with correct data must never be judged diverged, however many
  * others share the fault.
  */
-@SingleJdk
 class OutvotedTest {
     private static final int LENGTH = 4;
     private static final int WALKS = 500;

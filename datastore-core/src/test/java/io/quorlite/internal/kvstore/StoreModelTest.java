@@ -11,7 +11,6 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * Runs random histories on two stores that differ in when they delete compacted rows and reopen, and compares both with
  * a model that keeps every version.
  */
-@SingleJdk
 @Full
 class StoreModelTest {
     private static final List<String> KEYS = List.of("a", "b", "c", "d", "e");

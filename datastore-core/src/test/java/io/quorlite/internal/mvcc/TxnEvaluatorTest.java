@@ -23,13 +23,11 @@ import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
-import io.quorlite.testing.SingleJdk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@SingleJdk
 class TxnEvaluatorTest {
     private static final long UNKNOWN_LEASE = 99;
 

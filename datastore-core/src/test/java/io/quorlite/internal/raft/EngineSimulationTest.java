@@ -10,7 +10,6 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
 
 @RealTime
 @SafetyVerdict
-@SingleJdk
 @Full
 class EngineSimulationTest {
     private static final Logger log = LoggerFactory.getLogger("simulation");

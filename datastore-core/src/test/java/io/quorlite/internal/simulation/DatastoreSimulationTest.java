@@ -7,7 +7,6 @@ import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.Seeds;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the datastore simulation. Add each seed that fails as a permanent case. */
-@SingleJdk
 @Full
 class DatastoreSimulationTest {
     private static final Logger log = LoggerFactory.getLogger("simulation");

@@ -17,7 +17,6 @@ import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
 import io.quorlite.testing.ShareOfTries;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -32,7 +31,6 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Compares the state machine and the read evaluators with the reference model {@link NaiveStore}. */
-@SingleJdk
 class ModelTest {
     /** One step that runs on both implementations: a command, or a read that bypasses the log. */
     sealed interface Step permits Apply, Read, ReadTxn {}

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +15,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-@SingleJdk
 class IntervalTreeTest {
     /** Toggles random ranges in the tree and compares its lookups with a plain set of ranges. */
     @Property(tries = 2_000)

@@ -3,13 +3,11 @@ package io.quorlite.internal.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.Seeds;
-import io.quorlite.testing.SingleJdk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@SingleJdk
 class WatchSimulationTest {
     private static final int SEEDS = 2_000;
     private static final int STEPS = 150;

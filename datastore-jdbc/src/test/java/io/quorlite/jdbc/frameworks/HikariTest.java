@@ -10,7 +10,6 @@ import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.FailingDatabase;
 import io.quorlite.jdbc.session.Session;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -20,7 +19,6 @@ import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SingleJdk
 public class HikariTest extends FrameworkTest {
     private static HikariDataSource pool(FailingDatabase database) {
         HikariConfig config = new HikariConfig();

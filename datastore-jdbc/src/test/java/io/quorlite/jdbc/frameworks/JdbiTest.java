@@ -3,7 +3,6 @@ package io.quorlite.jdbc.frameworks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.jdbc.QuorliteDataSource;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SingleJdk
 public class JdbiTest extends FrameworkTest {
     private Jdbi jdbi;
 

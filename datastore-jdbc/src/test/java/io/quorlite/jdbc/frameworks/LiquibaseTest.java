@@ -3,7 +3,6 @@ package io.quorlite.jdbc.frameworks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.jdbc.QuorliteDataSource;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SingleJdk
 public class LiquibaseTest extends FrameworkTest {
     private static final String CHANGES = """
         databaseChangeLog:

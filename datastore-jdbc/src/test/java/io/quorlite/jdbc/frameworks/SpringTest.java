@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.FailingDatabase;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-@SingleJdk
 public class SpringTest extends FrameworkTest {
     private FailingDatabase failing;
     private DataSource database;

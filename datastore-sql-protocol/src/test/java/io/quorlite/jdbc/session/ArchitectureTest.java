@@ -12,11 +12,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.quorlite.testing.SingleJdk;
 import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(packages = "io.quorlite.jdbc.session", importOptions = ImportOption.DoNotIncludeTests.class)
-@SingleJdk
 class ArchitectureTest {
     /** gRPC is an optional dependency, because applications that use only the driver do not have it. */
     @ArchTest

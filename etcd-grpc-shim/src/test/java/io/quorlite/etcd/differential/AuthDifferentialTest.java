@@ -16,7 +16,6 @@ import io.quorlite.etcd.proto.rpc.AuthUserDeleteRequest;
 import io.quorlite.etcd.proto.rpc.AuthUserGrantRoleRequest;
 import io.quorlite.etcd.proto.rpc.CompactionRequest;
 import io.quorlite.testing.ShareOfTries;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +41,6 @@ import net.jqwik.api.lifecycle.BeforeContainer;
  */
 @AddLifecycleHook(DifferentialTest.SkipWithoutEtcd.class)
 @AddLifecycleHook(ShareOfTries.class)
-@SingleJdk
 class AuthDifferentialTest {
     private static final int SEQUENCES = 15; // logins take most of the time
     private static final int STEPS = 60;

@@ -6,7 +6,6 @@ import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.ShareOfTries;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +42,6 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
 @AddLifecycleHook(ShareOfTries.class)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class DifferentialTest {
     private static final int SEQUENCES = 2_000;
     private static final int STEPS = 30;

@@ -39,7 +39,6 @@ import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Migration from and to etcd through snapshots preserves keys, uncompacted history and leases. */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class EtcdSnapshotTest {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[] {0});
 

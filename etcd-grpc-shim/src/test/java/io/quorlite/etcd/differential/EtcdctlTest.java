@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs etcdctl commands against Quorlite and etcd, and compares their output and exit codes. */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class EtcdctlTest {
     private static final long COMMAND_SECONDS = 60;
 

@@ -18,7 +18,6 @@ import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class JsonResponsesTest {
     private static final int CALLS = 300;
 

@@ -19,7 +19,6 @@ import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import io.quorlite.testing.TestKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** With the same key and settings, Quorlite and a real etcd accept each other's JWTs. */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class JwtCompatibilityTest {
     @TempDir
     Path folder;

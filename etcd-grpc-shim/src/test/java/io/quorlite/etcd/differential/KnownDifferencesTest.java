@@ -7,7 +7,6 @@ import io.quorlite.etcd.proto.rpc.LeaseGrantRequest;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Regression cases for differences from etcd that {@link DifferentialTest} found and that have been fixed. */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class KnownDifferencesTest {
     @TempDir
     static Path folder;

@@ -19,7 +19,6 @@ import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.etcd.reference.ScrapedMetrics;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every metric that Quorlite serves under an etcd name has the same type, labels and buckets as in etcd. */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class SameMetricsTest {
     private static final List<String> COUNTERS = List.of(
             "etcd_mvcc_put_total",

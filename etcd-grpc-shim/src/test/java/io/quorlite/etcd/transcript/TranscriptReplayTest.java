@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Validates the replay itself: replaying the recording against a real etcd must find no differences. */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class TranscriptReplayTest {
     @TempDir
     Path directory;

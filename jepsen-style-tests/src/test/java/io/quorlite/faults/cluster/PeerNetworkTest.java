@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the link proxies with two fake members, 100 and 101, which are plain server sockets. */
 @RealTime
-@SingleJdk
 class PeerNetworkTest {
     private static final int SHORT_MILLIS = 100;
     private static final int LONG_MILLIS = 10_000;

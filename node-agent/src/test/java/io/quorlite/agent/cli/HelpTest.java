@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorlite.agent.cli.help.HelpText;
 import io.quorlite.agent.cli.help.HelpTopic;
-import io.quorlite.testing.SingleJdk;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -18,7 +17,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** Checks the help of every command against the parser. */
-@SingleJdk
 class HelpTest {
     private static final int LINES_MAX = 60;
     private static final int COLUMNS_MAX = 100;

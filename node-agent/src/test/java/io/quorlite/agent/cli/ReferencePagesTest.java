@@ -3,7 +3,6 @@ package io.quorlite.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.help.ReferencePage;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,7 +12,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Compares the generated parts of the manual with the code. With {@code -Ddocs.update=true}, rewrites them first. */
-@SingleJdk
 class ReferencePagesTest {
     private static final Path DOCS = Path.of("..", "docs", "reference");
     private static final String BEGIN =

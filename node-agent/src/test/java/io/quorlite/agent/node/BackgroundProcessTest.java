@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a data directory's node process is identified, and which user may start it. */
 @RealTime
+@JdkSensitive
 final class BackgroundProcessTest {
     @TempDir
     private Path directory = Path.of("");

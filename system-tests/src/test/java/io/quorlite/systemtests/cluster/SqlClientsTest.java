@@ -20,7 +20,6 @@ import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.Seeds;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -57,7 +56,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Full
 @RealTime
 @SafetyVerdict
-@SingleJdk
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @EnabledIf(value = "isInstalled", disabledReason = "no libSQL clients; run .ci/install-sql-clients")

@@ -2,7 +2,6 @@ package io.quorlite.systemtests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.testing.SingleJdk;
 import io.quorlite.testing.api.ApiBaseline;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +17,6 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
 /** The layout rules that span modules. Each module's own {@code ArchitectureTest} checks its imports. */
-@SingleJdk
 class ArchitectureTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int FILES_PER_PACKAGE_MAX = 40;

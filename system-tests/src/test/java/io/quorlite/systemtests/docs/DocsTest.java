@@ -7,7 +7,6 @@ import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.systemtests.fixture.PrivateShell;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands in the README and the manual, in order, and compares their output with the pages. */
 @RealTime
-@SingleJdk
 @Full
 class DocsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -2,7 +2,6 @@ package io.quorlite.systemtests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The classes, packages and members that design documents mention must exist in the code. */
-@SingleJdk
 class NamesInDocsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");

@@ -2,7 +2,6 @@ package io.quorlite.systemtests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.Test;
 /**
  * All modules, pages and examples must name the project's current version, including those that Maven does not check.
  */
-@SingleJdk
 class OneVersionTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern MODULE = Pattern.compile("<module>([^<.]+)</module>");

@@ -11,7 +11,6 @@ import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs members with {@code --quorlite-replicas} as a StatefulSet would, and operates them with {@code node-agent}. */
 @Full
 @RealTime
-@SingleJdk
 @SafetyVerdict
 class EtcdReplicasTest {
     private final List<EtcdProcess> pods = new ArrayList<>();

@@ -10,7 +10,6 @@ import io.quorlite.systemtests.fixture.GoldenJson;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows etcd's runbooks on a directory that was taken over from the real etcd, and goes back to etcd. */
 @Full
 @RealTime
-@SingleJdk
 @SafetyVerdict
 class EtcdRunbookTest {
     @TempDir

@@ -7,7 +7,6 @@ import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.systemtests.fixture.PrivateShell;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * client see. The cases are in the resource {@code launch/cases}. They run in a network namespace of their own.
  */
 @RealTime
-@SingleJdk
 class SameLaunchIT {
     private static final Path CASES = Path.of("src/test/resources/launch/cases").toAbsolutePath();
 

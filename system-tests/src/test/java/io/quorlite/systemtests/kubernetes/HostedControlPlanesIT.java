@@ -11,7 +11,6 @@ import io.quorlite.systemtests.fixture.Diagnostics;
 import io.quorlite.systemtests.fixture.Etcdctl;
 import io.quorlite.systemtests.kubernetes.KubeClient.Response;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.Test;
  * depends on the machine, so it is checked only with {@code -Dquota.p99.ratio.max}.
  */
 @RealTime
-@SingleJdk
 class HostedControlPlanesIT {
     private static final long QUOTA_BYTES = 8 << 20;
     private static final int WRITES_PER_SECOND = Integer.getInteger("quota.writes.per.second", 50);

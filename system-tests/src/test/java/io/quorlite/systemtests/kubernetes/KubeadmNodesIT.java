@@ -10,7 +10,6 @@ import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,6 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * unchanged, calls the pod's probes, and creates its mirror pod.
  */
 @RealTime
-@SingleJdk
 class KubeadmNodesIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final String ADMIN_CONF = "/etc/kubernetes/admin.conf";

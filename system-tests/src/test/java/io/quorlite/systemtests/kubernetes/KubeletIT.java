@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the container image under a real kubelet: as kubeadm's static pod, and with the Helm chart. */
 @RealTime
-@SingleJdk
 @SafetyVerdict
 @Isolated
 class KubeletIT {

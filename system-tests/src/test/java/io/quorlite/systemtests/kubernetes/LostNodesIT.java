@@ -11,7 +11,6 @@ import io.quorlite.systemtests.fixture.Diagnostics;
 import io.quorlite.systemtests.kubernetes.judging.ObjectVersion;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import io.quorlite.testing.s3.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.Test;
 
 /** Takes a kube-apiserver under load through a deleted namespace, the loss of the uploader, and the loss of all three nodes. */
 @RealTime
-@SingleJdk
 class LostNodesIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
 

@@ -6,7 +6,6 @@ import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.kubernetes.judging.ObjectVersion;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs the Kubernetes scenarios on one node, through its Unix socket. */
 @RealTime
-@SingleJdk
 @SafetyVerdict
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OneNodeIT extends OnCluster {

@@ -10,7 +10,6 @@ import io.quorlite.systemtests.kubernetes.judging.ObjectVersion;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces a three-member etcd with Quorlite's {@code etcd} command, while an API server runs under load. */
 @RealTime
-@SingleJdk
 @SafetyVerdict
 class ThreeNodeTakeoverIT {
     private static final int MEMBERS = 3;

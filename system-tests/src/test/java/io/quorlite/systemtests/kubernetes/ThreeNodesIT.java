@@ -6,14 +6,12 @@ import io.quorlite.faults.RunningCommand;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Runs the Kubernetes scenarios on three nodes, over TLS. */
 @RealTime
-@SingleJdk
 @SafetyVerdict
 class ThreeNodesIT extends OnCluster {
     private static final long PERIOD_SECONDS = 20;

@@ -3,6 +3,7 @@ package io.quorlite.systemtests.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.api.ApiBaseline;
 import java.io.File;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the libraries' jars on the Java module path. */
+@JdkSensitive
 class ModulePathTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path SOURCES = Path.of("src/test/module-path");

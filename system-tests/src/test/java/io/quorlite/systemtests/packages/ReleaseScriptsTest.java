@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The parts of {@code dist/bin/release} that need no build, in a small repository with the scripts and the version 1.2.0. */
 @Full
-@SingleJdk
 class ReleaseScriptsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int REFUSED = 2;

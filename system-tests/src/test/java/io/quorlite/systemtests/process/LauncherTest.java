@@ -7,6 +7,7 @@ import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher script under unusual locales, paths, heap sizes and installations. */
 @RealTime
+@JdkSensitive
 class LauncherTest {
     @TempDir
     Path folder;

@@ -12,7 +12,6 @@ import io.quorlite.systemtests.fixture.LauncherCopy;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** Upgrade and rollback of a node's binary. Both binaries are copies of this build in separate directories. */
 @RealTime
-@SingleJdk
 @Full
 class UpgradeTest {
     private static final long COMMAND_SECONDS = 120;

@@ -12,7 +12,6 @@ import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the soak traffic against one in-process store, through three clients that stand in for three members. */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class SoakTrafficTest {
     private static final int PER_SECOND = 100;
     private static final long SECONDS_MAX = 60;

@@ -10,6 +10,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorlite.jdbc.session.internal.SessionStream;
 import io.quorlite.jdbc.session.internal.grpc.SessionFrame;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @RealTime
 @Timeout(120)
+@JdkSensitive
 class GrpcConnectionTest implements ResponseListener {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int TIMEOUT_MILLIS = 60_000;

@@ -22,7 +22,6 @@ import io.quorlite.internal.backup.TestEncryption;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class SqlBackupTest {
     @TempDir
     Path temp;

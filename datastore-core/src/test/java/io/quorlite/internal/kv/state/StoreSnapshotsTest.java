@@ -17,7 +17,6 @@ import io.quorlite.internal.node.StoreReplica;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class StoreSnapshotsTest {
     private static final String COUNT = "SELECT count(*) FROM numbers";
 

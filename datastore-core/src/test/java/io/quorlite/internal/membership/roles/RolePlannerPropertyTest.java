@@ -7,7 +7,6 @@ import io.quorlite.roles.RoleMember;
 import io.quorlite.roles.RoleTargets;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.ShareOfTries;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +24,6 @@ import net.jqwik.api.lifecycle.AddLifecycleHook;
 /** Checks on random clusters that every step is safe, and that every plan terminates in the best achievable state. */
 @AddLifecycleHook(ShareOfTries.class)
 @Full
-@SingleJdk
 class RolePlannerPropertyTest {
     /** Enough for nine members: each is promoted and demoted at most once in a swap, and relabelled twice. */
     private static final int STEPS_MAX = 40;

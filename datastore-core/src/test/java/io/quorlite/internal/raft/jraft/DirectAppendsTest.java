@@ -7,6 +7,7 @@ import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.core.NodeImpl;
 import io.quorlite.sofajraft.entity.Task;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 class DirectAppendsTest {
     private final EngineGroup group = new EngineGroup(2_000, 0x11L);
     private EngineMember leader;

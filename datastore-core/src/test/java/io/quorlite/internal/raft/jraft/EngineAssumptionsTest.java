@@ -16,6 +16,7 @@ import io.quorlite.sofajraft.option.RaftOptions;
 import io.quorlite.sofajraft.option.RpcOptions;
 import io.quorlite.sofajraft.util.ThreadPoolsFactory;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -47,6 +48,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(180)
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 class EngineAssumptionsTest {
     /** An election timeout in milliseconds that is long enough to keep the leader on a busy machine. */
     private static final int LONG_ELECTION_MILLIS = 2_000;

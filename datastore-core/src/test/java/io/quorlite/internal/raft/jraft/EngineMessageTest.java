@@ -11,10 +11,12 @@ import io.quorlite.sofajraft.protobuf.ByteString;
 import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.ErrorResponse;
 import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteResponse;
+import io.quorlite.testing.JdkSensitive;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@JdkSensitive
 class EngineMessageTest {
     /** Every released version uses this mapping. Entries may be added but never changed. */
     @Test

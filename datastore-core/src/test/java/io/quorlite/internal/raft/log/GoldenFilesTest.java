@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.sofajraft.entity.LogEntry;
 import io.quorlite.sofajraft.entity.PeerId;
+import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Run with {@code -Dgolden.write=<folder>} to write the files.
  */
+@JdkSensitive
 class GoldenFilesTest {
     private static final String SEGMENT = "00000000000000000001.segment";
     private static final List<String> FILES = List.of(SEGMENT, "state", "vote");

@@ -18,6 +18,7 @@ import io.quorlite.sofajraft.storage.LogManager;
 import io.quorlite.sofajraft.storage.LogStorage;
 import io.quorlite.sofajraft.storage.impl.LogManagerImpl;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 class LateReadersTest {
     private static final LogOptions SMALL = new LogOptions(1 << 16, 1 << 14, 16, 1 << 12);
 

@@ -1,7 +1,6 @@
 package io.quorlite.internal.raft.log;
 
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -14,7 +13,6 @@ import net.jqwik.api.state.ActionChain;
 import net.jqwik.api.state.Transformer;
 
 /** Checks the log against a list model under random calls, crashes, and power failures at any disk change. */
-@SingleJdk
 @Full
 class SegmentedLogStorageModelTest {
     @Property(tries = 400)

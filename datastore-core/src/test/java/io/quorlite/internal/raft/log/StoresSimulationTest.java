@@ -6,7 +6,6 @@ import io.quorlite.internal.simulation.SeedLoop;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.Seeds;
-import io.quorlite.testing.SingleJdk;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-@SingleJdk
 class StoresSimulationTest {
     private static final Logger log = LoggerFactory.getLogger("simulation");
     private static final int SEEDS = 300;

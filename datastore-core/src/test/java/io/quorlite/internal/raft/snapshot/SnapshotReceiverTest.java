@@ -14,7 +14,6 @@ import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.replication.Member;
 import io.quorlite.sofajraft.rpc.RpcRequests.InstallSnapshotRequest;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @RealTime
-@SingleJdk
 class SnapshotReceiverTest {
     @TempDir
     Path directory;

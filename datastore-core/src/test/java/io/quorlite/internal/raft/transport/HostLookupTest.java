@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultEventExecutor;
+import io.quorlite.testing.JdkSensitive;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Queue;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@JdkSensitive
 class HostLookupTest {
     private final DefaultEventExecutor loop = new DefaultEventExecutor();
     private final Queue<Runnable> lookups = new ConcurrentLinkedQueue<>();

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @RealTime
+@JdkSensitive
 class PeerBuffersTest {
     private static final int CHUNKS = 3;
     private static final long SHARE = (long) CHUNKS * PeerBuffers.CHUNK_BYTES;

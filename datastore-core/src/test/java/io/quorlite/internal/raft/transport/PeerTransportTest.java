@@ -9,6 +9,7 @@ import io.quorlite.internal.raft.transport.PeerUnavailableException.Kind;
 import io.quorlite.internal.raft.transport.PeerUnavailableException.Reason;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 @RealTime
+@JdkSensitive
 class PeerTransportTest {
     private static final long ONE = 0x11;
     private static final long TWO = 0x22;

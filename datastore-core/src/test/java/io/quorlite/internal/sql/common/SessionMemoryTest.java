@@ -12,6 +12,7 @@ import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.testing.JdkSensitive;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the session memory limit, with 1 MiB of heap for all sessions and a table of 600 kB. */
 @Timeout(60)
+@JdkSensitive
 class SessionMemoryTest {
     private static final String NO_MEMORY = "53200";
     private static final String TOO_LARGE = "54000";

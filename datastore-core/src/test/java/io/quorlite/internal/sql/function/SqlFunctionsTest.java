@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorlite.internal.sql.common.SeededRandom;
+import io.quorlite.testing.JdkSensitive;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the replaced functions behave like SQLite's, except for their machine-dependent inputs. */
+@JdkSensitive
 class SqlFunctionsTest {
     private static final long NOW = 1_790_000_123_456L; // 2026-09-21 14:15:23.456
     private static final List<String> NUMBERS = List.of(

@@ -9,7 +9,6 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.Seeds;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link WalSimulation} on the real code, and on mutants that it must catch. Add any failing seed here as a regression case. */
 @Timeout(300)
-@SingleJdk
 class WalSimulationTest {
     private static final int TRANSACTIONS = 100;
     private static final int MUTANT_TRANSACTIONS = 300;

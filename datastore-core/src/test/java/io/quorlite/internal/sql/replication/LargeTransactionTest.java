@@ -12,7 +12,6 @@ import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 @Full
 class LargeTransactionTest {
     private static final int ROWS = 20;

@@ -14,7 +14,6 @@ import io.quorlite.datastore.TestSqlClient;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 @Full
 class SqlRebuildTest {
     @TempDir

@@ -20,7 +20,6 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -41,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 @Full
 class SqlRestartTest {
     private static final String SQL = "db/sql";

@@ -13,7 +13,6 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 @RealTime
-@SingleJdk
 @Full
 @EnabledOnOs(OS.LINUX)
 class HostileSqlTest {

@@ -9,7 +9,6 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.Seeds;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that randomly generated schemas and statements behave the same on three members as in plain SQLite. */
 @RealTime
 @SafetyVerdict
-@SingleJdk
 @Full
 class GeneratedSequencesTest {
     private static final int SEQUENCES = 5_000;

@@ -9,7 +9,6 @@ import io.quorlite.internal.sql.write.SimulatedSqlMember.ApplyResult;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.Seeds;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that members which applied the same log have the same rows, despite leader changes and restarts. Each run replicates statements first and then pages, after which the files must be identical. Add any
  * failing seed here as a regression case.
  */
-@SingleJdk
 class SqlSimulationTest {
     private static final int STEPS_PER_FORMAT = 75;
     private static final int SEEDS = 8;

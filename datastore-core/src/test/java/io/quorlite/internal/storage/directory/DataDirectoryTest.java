@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@JdkSensitive
 class DataDirectoryTest {
     private static final List<Member> THREE = List.of(member("n1", 1), member("n2", 2), member("n3", 3));
     private static final MemberSettings NEW_GROUP = settings("default", "token", List.of());

@@ -2,6 +2,7 @@ package io.quorlite.internal.storage.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.JdkSensitive;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@JdkSensitive
 class DurableFileTest {
     @TempDir
     Path directory;

@@ -2,6 +2,7 @@ package io.quorlite.jdbc.internal.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.JdkSensitive;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -9,6 +10,7 @@ import java.sql.ResultSet;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+@JdkSensitive
 class RealTextTest {
     @Test
     void formatsRealsAsSqliteDoes() throws Exception {

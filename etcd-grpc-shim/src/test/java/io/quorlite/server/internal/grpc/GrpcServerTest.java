@@ -20,6 +20,7 @@ import io.quorlite.server.internal.flow.EncodedReplyMarshaller;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.server.internal.http.HttpReply;
 import io.quorlite.server.internal.http.ServiceFamily;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the server with two non-etcd service families on one port. */
 @Timeout(60)
 @RealTime
+@JdkSensitive
 class GrpcServerTest {
     private static final int STREAMS_MAX = 1;
 

@@ -12,6 +12,7 @@ import io.quorlite.etcd.proto.rpc.LeaseGrpc;
 import io.quorlite.etcd.proto.rpc.LeaseKeepAliveRequest;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.server.internal.http.HttpReply;
+import io.quorlite.testing.JdkSensitive;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@JdkSensitive
 class JsonFormTest {
     private static final JsonForm RANGE = new JsonForm(KVGrpc.getRangeMethod());
     private static final JsonForm KEEP_ALIVE = new JsonForm(LeaseGrpc.getLeaseKeepAliveMethod());

@@ -9,6 +9,7 @@ import io.quorlite.jdbc.session.internal.remote.HostLimits;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import io.quorlite.remote.RemoteProvider;
 import io.quorlite.server.internal.grpc.ServedService;
+import io.quorlite.testing.JdkSensitive;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the session contract tests against a session over the network. */
+@JdkSensitive
 class RemoteDatabaseTest extends SessionContract {
     @TempDir
     private Path temp;

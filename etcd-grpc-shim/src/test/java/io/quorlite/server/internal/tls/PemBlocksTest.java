@@ -2,6 +2,7 @@ package io.quorlite.server.internal.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.TestKeys;
 import java.security.PrivateKey;
 import java.util.Base64;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code JwtKeyTest} covers OpenSSL's traditional key formats. */
+@JdkSensitive
 class PemBlocksTest {
     private static String block(String type, String headers, byte[] content) {
         return "-----BEGIN " + type + "-----\n" + headers

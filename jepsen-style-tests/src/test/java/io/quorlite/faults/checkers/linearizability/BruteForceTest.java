@@ -8,7 +8,6 @@ import io.quorlite.faults.checkers.linearizability.RegisterModel.Output;
 import io.quorlite.faults.checkers.linearizability.RegisterModel.Read;
 import io.quorlite.faults.checkers.linearizability.RegisterModel.Write;
 import io.quorlite.testing.Effort;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The pruned search agrees with an exhaustive search on small random histories. */
-@SingleJdk
 class BruteForceTest {
     private final LinearizabilityChecker checker = new LinearizabilityChecker("wgl", System::nanoTime, 10_000_000_000L);
 

@@ -10,7 +10,6 @@ import io.quorlite.faults.checkers.linearizability.RegisterModel.Read;
 import io.quorlite.faults.checkers.linearizability.RegisterModel.Write;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-@SingleJdk
 class LinearizabilityCheckerTest {
     /** A fake clock that advances on each read, so that the timeout is a number of steps. */
     private final AtomicLong looks = new AtomicLong();

@@ -3,7 +3,6 @@ package io.quorlite.faults.checkers.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.checkers.Verdict;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The checker gives porcupine's verdict on every one of porcupine's reference histories. */
-@SingleJdk
 class PorcupineHistoriesTest {
     private static final Set<Integer> LINEARIZABLE =
             Set.of(2, 5, 7, 18, 25, 31, 38, 45, 48, 49, 51, 53, 56, 67, 75, 76, 80, 87, 92, 98, 100, 101, 102);

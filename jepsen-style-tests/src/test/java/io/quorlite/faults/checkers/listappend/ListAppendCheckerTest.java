@@ -15,7 +15,6 @@ import io.quorlite.faults.history.WorkloadRequest.ListTxn;
 import io.quorlite.faults.simulation.SimulatedLists;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Tests a minimal example of each anomaly, valid histories, and valid histories with injected errors. */
-@SingleJdk
 class ListAppendCheckerTest {
     private final List<HistoryLine> begins = new ArrayList<>();
     private final List<HistoryLine> ends = new ArrayList<>();

@@ -8,12 +8,10 @@ import io.quorlite.faults.history.History;
 import io.quorlite.faults.simulation.SimulatedRun;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The checkers accept histories of a correct store, however many outcomes are unknown. */
-@SingleJdk
 class GoodHistoriesTest {
     private static final List<Checker> CHECKERS =
             List.of(new RevisionReplayChecker(), new WatchRulesChecker(), new LeaseBoundsChecker(1_000_000_000, false));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.history.HistoryFileReader;
-import io.quorlite.testing.SingleJdk;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Test;
  * Checks a recorded run ({@code lock, partition-halves}, seed 6) in which a lease expired 11 ms before the end, and one
  * watch had not received the event.
  */
-@SingleJdk
 class LateLeaseTest {
     @Test
     void watchesNeedNotDeliverEventsAfterFinalReads() throws Exception {

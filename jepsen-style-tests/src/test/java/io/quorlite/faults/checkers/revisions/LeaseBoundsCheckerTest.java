@@ -13,14 +13,12 @@ import io.quorlite.faults.history.RecordedKeyValue;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.history.WatchSpec;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Uses a lease with a TTL of 2 s and one key, and a tolerance of 1 s. Times are in milliseconds. */
-@SingleJdk
 class LeaseBoundsCheckerTest {
     private static final RecordedKeyValue KV = new RecordedKeyValue("k", "v", 2, 2, 1, 7);
 

@@ -23,14 +23,12 @@ import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.simulation.HistoryMutation;
 import io.quorlite.faults.simulation.SimulatedRun;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The revision replay detects each kind of error that is injected at a random place in a valid history. */
-@SingleJdk
 class MutatedHistoriesTest {
     private static final int SEEDS = 20;
 

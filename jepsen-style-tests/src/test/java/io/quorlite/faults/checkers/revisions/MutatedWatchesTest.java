@@ -10,7 +10,6 @@ import io.quorlite.faults.history.RecordedEvent;
 import io.quorlite.faults.history.RecordedKeyValue;
 import io.quorlite.faults.history.Watch;
 import io.quorlite.faults.simulation.HistoryMutation;
-import io.quorlite.testing.SingleJdk;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Each watch rule detects a violation that is injected into a watch from which the log is not built. */
-@SingleJdk
 class MutatedWatchesTest {
     private static final int SEEDS = 15;
 

@@ -12,7 +12,6 @@ import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WorkloadRequest;
 import io.quorlite.faults.simulation.Script;
 import io.quorlite.faults.simulation.SimulatedRun;
-import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@SingleJdk
 class CheckerSuiteTest {
     private static final CheckerSuite.Settings SETTINGS =
             new CheckerSuite.Settings(3, Set.of("a"), 1, 1_000_000_000, 10_000_000_000L);

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
-import io.quorlite.testing.SingleJdk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@SingleJdk
 class ElectionsCheckerTest {
     @Test
     void acceptsDifferentLeadersInDifferentTerms() {

@@ -18,14 +18,12 @@ import io.quorlite.faults.history.WorkloadRequest.LockRelease;
 import io.quorlite.faults.history.WorkloadRequest.SetAdd;
 import io.quorlite.faults.history.WorkloadRequest.SetRead;
 import io.quorlite.faults.simulation.Script;
-import io.quorlite.testing.SingleJdk;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-@SingleJdk
 class WorkloadCheckersTest {
     private static final long MILLIS = 1_000_000;
 

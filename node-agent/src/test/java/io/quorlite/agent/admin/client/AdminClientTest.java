@@ -8,6 +8,7 @@ import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.AdminResponse;
 import io.quorlite.agent.support.http.ErrorReply;
 import io.quorlite.agent.support.http.Json;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the errors for a missing response, in particular whether they report an unknown outcome. */
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 final class AdminClientTest {
     private static final Duration LONG = Duration.ofSeconds(20);
 

@@ -25,7 +25,6 @@ import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.RestoreProgress;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -46,7 +45,6 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Compares {@code docs/reference/admin-api.yaml} with a node's routing table and with the records that the API serializes. */
-@SingleJdk
 @Timeout(120)
 class OpenApiTest {
     private static final Path FILE = Path.of("../docs/reference/admin-api.yaml");

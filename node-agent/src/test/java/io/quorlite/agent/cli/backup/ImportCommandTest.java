@@ -14,7 +14,6 @@ import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testing.SingleJdk;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.UnixDomainSocketAddress;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @RealTime
 @SafetyVerdict
-@SingleJdk
 class ImportCommandTest {
     @TempDir
     Path folder;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemTxn;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.tls.CertificateCheck;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@JdkSensitive
 class CertificateChecksTest {
     private final TestPki pki = new TestPki();
     private final MemoryRecords records = new MemoryRecords();

@@ -32,6 +32,7 @@ import io.quorlite.etcd.proto.rpc.WatchResponse;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.net.InetAddress;
@@ -65,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the etcd port with mutual TLS from a client's point of view. */
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 class EtcdOverTlsTest {
     private static final long DEADLINE_SECONDS = 60;
     private static final String ERROR = "error";

@@ -13,6 +13,7 @@ import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.TokenSettings;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.tls.CertificateCheck;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @RealTime
 @SafetyVerdict
+@JdkSensitive
 class SqlOverTlsTest {
     @TempDir
     Path folder;

@@ -13,7 +13,6 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.RealTime;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests copying keys between two stores over the etcd API. */
 @Timeout(60)
-@SingleJdk
 class CopierTest {
     private static final LongConsumer SILENT = keys -> {};
 

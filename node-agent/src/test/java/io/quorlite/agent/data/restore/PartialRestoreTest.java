@@ -26,7 +26,6 @@ import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.SingleJdk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -59,7 +58,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs {@code restore} against one node. Each test uses keys and databases of its own. */
 @Timeout(120)
 @Full
-@SingleJdk
 class PartialRestoreTest {
     private static final int REQUEST_BYTES_MAX = 128 << 10;
 

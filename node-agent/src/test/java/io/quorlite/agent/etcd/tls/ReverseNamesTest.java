@@ -3,6 +3,7 @@ package io.quorlite.agent.etcd.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@JdkSensitive
 class ReverseNamesTest {
     private static final int HEADER_BYTES = 12;
 

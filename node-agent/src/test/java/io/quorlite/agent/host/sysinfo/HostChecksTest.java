@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.host.sysinfo.Finding.Verdict;
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @RealTime
+@JdkSensitive
 class HostChecksTest {
     @TempDir
     Path folder;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that any local user can load the page, but that cluster data requires the key in its URL. */
 @Timeout(60)
+@JdkSensitive
 class PageServerTest {
     private final PageServer page = PageServer.start(0, path -> {
         if (path.equals("/v1/status")) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
+import io.quorlite.testing.JdkSensitive;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@JdkSensitive
 class EnvelopeTest {
     private static final String NAME = "segments/17";
     private static final byte[] TEXT = "a secret value, ".repeat(20).getBytes(StandardCharsets.UTF_8);

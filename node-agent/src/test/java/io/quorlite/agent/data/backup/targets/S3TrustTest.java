@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.agent.cluster.pki.TestPki;
+import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@JdkSensitive
 class S3TrustTest {
     private final X509Certificate ca = new TestPki().ca.certificate();
     private final String other = Pem.of(List.of(new TestPki().ca.certificate()));
