@@ -66,6 +66,8 @@
               <relocations>
                 <relocation><pattern>com.alipay.sofa.jraft</pattern><shadedPattern>io.quorlite.sofajraft</shadedPattern></relocation>
                 <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.quorlite.sofajraft.protobuf</shadedPattern></relocation>
+                <!-- SOFAJRaft logs under its locks, so it gets the loggers of datastore-core, which never block. -->
+                <relocation><pattern>org.slf4j.LoggerFactory</pattern><shadedPattern>io.quorlite.internal.support.Loggers</shadedPattern></relocation>
                 <!-- Hide Unsafe from protobuf. This version fails if a JDK denies the access, but has a fallback if the class is missing. -->
                 <relocation><pattern>sun.misc.Unsafe</pattern><shadedPattern>io.quorlite.sofajraft.absent.Unsafe</shadedPattern></relocation>
               </relocations>

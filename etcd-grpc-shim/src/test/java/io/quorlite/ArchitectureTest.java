@@ -39,6 +39,10 @@ class ArchitectureTest {
             noClasses().should().dependOnClassesThat(resideInAPackage("io.quorlite.remote.."));
 
     @ArchTest
+    static final ArchRule logsOnlyThroughTheQueue =
+            noClasses().should().dependOnClassesThat().haveFullyQualifiedName("org.slf4j.LoggerFactory");
+
+    @ArchTest
     static final ArchRule storesNothing = noClasses()
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.sql..", "org.sqlite..", "io.quorlite.sofajraft.."));
@@ -73,7 +77,8 @@ class ArchitectureTest {
             .resideInAnyPackage("io.quorlite.server.internal.sql", "io.quorlite.server.internal.hrana")
             .should()
             .dependOnClassesThat(resideInAPackage("io.quorlite..")
-                    .and(DescribedPredicate.not(resideInAnyPackage("io.quorlite.server..", "io.quorlite.jdbc.."))));
+                    .and(DescribedPredicate.not(resideInAnyPackage(
+                            "io.quorlite.server..", "io.quorlite.jdbc..", "io.quorlite.internal.support"))));
 
     @ArchTest
     static final ArchRule internalPackagesAreFreeOfCycles =

@@ -5,6 +5,7 @@ import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.datastore.StoreClient;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.locks.internal.LocalDeadline;
 import java.time.Duration;
 import java.util.Objects;
@@ -15,7 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A lease that is renewed automatically until it is closed or lost, like a session of etcd's client. Create it with
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * that time on its own monotonic clock, and gives the lease up before the cluster can expire it. A loss is permanent.
  */
 public final class RenewingLease implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RenewingLease.class);
+    private static final Logger LOG = Loggers.getLogger(RenewingLease.class);
 
     /**
      * The number of renewals sent per TTL. Four of them fall before the local deadline, at which this process gives the

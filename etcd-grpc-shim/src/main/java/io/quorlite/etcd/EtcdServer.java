@@ -4,6 +4,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.etcd.internal.EtcdServices;
 import io.quorlite.etcd.internal.ServerHostSettings;
 import io.quorlite.etcd.internal.usage.RequestUsage;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
@@ -15,7 +16,6 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves a {@link Datastore} through the etcd v3 API: gRPC, the HTTP health checks ({@code /health}, {@code /livez},
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class EtcdServer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
+    private static final Logger LOG = Loggers.getLogger(EtcdServer.class);
 
     private final EtcdServices services;
     private final CallCounts calls;

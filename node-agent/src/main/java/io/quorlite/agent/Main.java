@@ -3,6 +3,7 @@ package io.quorlite.agent;
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.cli.RunLineParser;
 import io.quorlite.agent.etcd.EtcdCommand;
+import io.quorlite.internal.support.LogQueue;
 import java.util.List;
 
 /** The entry point of the {@code node-agent} process. */
@@ -13,8 +14,13 @@ public final class Main {
     public static void main(String[] arguments) {
         if (arguments.length > 0 && arguments[0].equals("etcd")) {
             List<String> flags = List.of(arguments).subList(1, arguments.length);
-            System.exit(EtcdCommand.execute(flags, System.getenv(), System.out, System.err));
+            exit(EtcdCommand.execute(flags, System.getenv(), System.out, System.err));
         }
-        System.exit(RunLineParser.execute(System.getenv(), arguments).orElseGet(() -> CommandLines.execute(arguments)));
+        exit(RunLineParser.execute(System.getenv(), arguments).orElseGet(() -> CommandLines.execute(arguments)));
+    }
+
+    private static void exit(int code) {
+        LogQueue.flush();
+        System.exit(code);
     }
 }

@@ -17,6 +17,7 @@ import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,7 +28,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Arrays;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes, verifies and restores backup files. A backup file is a SQLite database with the clients' data and a metadata
@@ -40,7 +40,7 @@ public final class BackupFiles {
      */
     public static final long REVISIONS_SKIPPED = 1_000_000_000;
 
-    private static final Logger log = LoggerFactory.getLogger(BackupFiles.class);
+    private static final Logger log = Loggers.getLogger(BackupFiles.class);
     private static final String TEMPORARY_SUFFIX = ".part";
 
     private BackupFiles() {}

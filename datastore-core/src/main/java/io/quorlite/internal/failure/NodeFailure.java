@@ -4,6 +4,7 @@ import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.storage.disk.FullDisk;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
@@ -14,14 +15,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records a member's first fatal error and stops its components, so that the member cannot serve or replicate
  * wrong data. Thread-safe; the components are stopped on the thread that reports the error.
  */
 public final class NodeFailure implements Consumer<Throwable> {
-    private static final Logger log = LoggerFactory.getLogger(NodeFailure.class);
+    private static final Logger log = Loggers.getLogger(NodeFailure.class);
 
     /** A callback that stops a component. It must not block. */
     public interface Stop {

@@ -1,15 +1,15 @@
 package io.quorlite.internal.health;
 
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.support.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks corrupt rows in a single-node cluster, where only a backup can repair them. Reads of those rows fail; all
  * other rows are still served, because each row has its own checksum. Thread-safe.
  */
 public final class CorruptRows {
-    private static final Logger log = LoggerFactory.getLogger(CorruptRows.class);
+    private static final Logger log = Loggers.getLogger(CorruptRows.class);
 
     private final String name;
     private volatile String last = "";

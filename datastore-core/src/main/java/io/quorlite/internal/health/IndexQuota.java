@@ -3,12 +3,12 @@ package io.quorlite.internal.health;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.internal.support.Loggers;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rejects writes that would grow the in-memory key index beyond its share of the heap. Every member applies every
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class IndexQuota {
     public static final long TICK_MILLIS = 1_000;
 
-    private static final Logger log = LoggerFactory.getLogger(IndexQuota.class);
+    private static final Logger log = Loggers.getLogger(IndexQuota.class);
 
     private final String name;
     private final HeapLimits heap;

@@ -14,6 +14,7 @@ import io.quorlite.internal.kvstore.index.PrefixTable;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.support.Futures;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -34,7 +35,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Enforces the {@link PrefixQuota}s on the member that receives a write, before the write is proposed. A write first
@@ -63,7 +63,7 @@ public final class PrefixQuotas {
 
     private static final int WAITING_QUOTA_DIVISOR = 4;
 
-    private static final Logger log = LoggerFactory.getLogger(PrefixQuotas.class);
+    private static final Logger log = Loggers.getLogger(PrefixQuotas.class);
 
     private final String name;
     private final StoreState state;

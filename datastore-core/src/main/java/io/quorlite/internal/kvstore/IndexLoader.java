@@ -7,19 +7,19 @@ import io.quorlite.internal.kvstore.table.PositionRow;
 import io.quorlite.internal.mvcc.KeyState;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Builds the key index from the history rows without their values, and checks that each key's versions are
  * consistent. Single use.
  */
 final class IndexLoader {
-    private static final Logger log = LoggerFactory.getLogger(IndexLoader.class);
+    private static final Logger log = Loggers.getLogger(IndexLoader.class);
 
     /** The fraction of the maximum heap that the key index may take before an out-of-memory warning is logged. */
     private static final double RISKY_HEAP_SHARE = 0.4;

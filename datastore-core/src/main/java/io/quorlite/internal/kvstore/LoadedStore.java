@@ -9,13 +9,13 @@ import io.quorlite.internal.kvstore.table.SqliteRecords;
 import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.SortedMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
 /**
@@ -24,7 +24,7 @@ import org.sqlite.SQLiteConnection;
  * @param attachments the lease id of each key that is attached to a lease
  */
 record LoadedStore(KeyIndex index, SortedMap<Bytes, Long> attachments, List<Lease> leases, List<SystemRecord> records) {
-    private static final Logger log = LoggerFactory.getLogger(LoadedStore.class);
+    private static final Logger log = Loggers.getLogger(LoadedStore.class);
 
     /**
      * Loads the key index from its on-disk cache {@code saved}, or from the history table if that cache is missing or

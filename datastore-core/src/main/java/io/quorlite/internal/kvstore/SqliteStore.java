@@ -40,6 +40,7 @@ import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StoppedDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -59,7 +60,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The durable key-value store: values and metadata are in SQLite, the key index is on the heap.
@@ -111,7 +111,7 @@ public final class SqliteStore implements Store {
         }
     };
 
-    private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
+    private static final Logger log = Loggers.getLogger(SqliteStore.class);
 
     /**
      * The bytes that every SQLite transaction writes regardless of its changes: the page of the {@code meta} table and

@@ -1,6 +1,7 @@
 package io.quorlite.internal.membership;
 
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.mvcc.Bytes;
@@ -24,7 +25,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks members that were added to the cluster but have not started yet, which etcd's API allows. They are not in the
@@ -39,7 +39,7 @@ public final class ExpectedMembers {
     public static final int EXPECTED_MAX = 10;
 
     private static final String RECORD = "members/expected";
-    private static final Logger log = LoggerFactory.getLogger(ExpectedMembers.class);
+    private static final Logger log = Loggers.getLogger(ExpectedMembers.class);
 
     private final Replication replication;
     private final ClusterRecords records;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.Release;
 import io.quorlite.replication.Member;
@@ -14,7 +15,6 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sets a new cluster's initial version: the oldest release that its running members report. Reports from a quorum of
@@ -33,7 +33,7 @@ final class InitialVersion {
      */
     private static final long REACHABLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final Logger log = LoggerFactory.getLogger(InitialVersion.class);
+    private static final Logger log = Loggers.getLogger(InitialVersion.class);
 
     private final Replication replication;
     private final ClusterRecords records;

@@ -1,16 +1,16 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decodes system records, and logs one warning for each version of a record that cannot be decoded. Thread-safe. */
 final class UnreadableRecords {
-    private static final Logger log = LoggerFactory.getLogger(UnreadableRecords.class);
+    private static final Logger log = Loggers.getLogger(UnreadableRecords.class);
 
     // The version of each unreadable record that was last logged, by record name.
     private final ConcurrentSkipListMap<String, Long> logged = new ConcurrentSkipListMap<>();

@@ -12,12 +12,12 @@ import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.membership.RoleKeeper;
 import io.quorlite.internal.sql.replication.SqlLogDispatcher;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.watch.WatchHub;
 import io.quorlite.members.Alarms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves a member's services to a new database, after an online restore, a snapshot or a repair. All three take the same
@@ -49,7 +49,7 @@ record DatabaseReplacement(
         ApplyMetrics metrics,
         Runnable resetIntegrity)
         implements Rebuild.Service {
-    private static final Logger LOG = LoggerFactory.getLogger(DatabaseReplacement.class);
+    private static final Logger LOG = Loggers.getLogger(DatabaseReplacement.class);
 
     /** A step that replaces the database files. */
     interface Swap {

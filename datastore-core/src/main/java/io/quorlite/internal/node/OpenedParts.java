@@ -1,19 +1,19 @@
 package io.quorlite.internal.node;
 
 import io.quorlite.internal.storage.directory.DataDirectory;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Replication;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The components that a starting member has opened so far, to be closed in reverse order if startup fails. Not
  * thread-safe.
  */
 final class OpenedParts {
-    private static final Logger log = LoggerFactory.getLogger(OpenedParts.class);
+    private static final Logger log = Loggers.getLogger(OpenedParts.class);
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 

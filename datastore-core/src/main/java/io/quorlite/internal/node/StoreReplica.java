@@ -31,6 +31,7 @@ import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.watch.WatchHub;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.DatabaseCopy;
@@ -46,7 +47,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The member's Raft state machine. It applies committed entries and notifies waiters. For each {@link ApplyBatch}, in
@@ -64,7 +64,7 @@ import org.slf4j.LoggerFactory;
  * snapshot, are skipped.
  */
 public final class StoreReplica implements Replica, LiveSnapshots {
-    private static final Logger log = LoggerFactory.getLogger(StoreReplica.class);
+    private static final Logger log = Loggers.getLogger(StoreReplica.class);
 
     private final String name;
     private final StoreState state;

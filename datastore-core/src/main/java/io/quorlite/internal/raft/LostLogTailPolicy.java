@@ -2,9 +2,9 @@ package io.quorlite.internal.raft;
 
 import io.quorlite.internal.raft.jraft.VotingPolicy;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Replica;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The voting policy for a member whose Raft log ends before its database's applied index. This can happen to a killed
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * vote for candidates that lack them. Otherwise a majority that includes this member could overwrite them. Thread-safe.
  */
 final class LostLogTailPolicy implements VotingPolicy {
-    private static final Logger LOG = LoggerFactory.getLogger(LostLogTailPolicy.class);
+    private static final Logger LOG = Loggers.getLogger(LostLogTailPolicy.class);
 
     private final String name;
     private final ObservedLogStorage log;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.watch;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.watch.WatchSink;
 import io.quorlite.watch.WatchStats;
@@ -11,7 +12,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages all watches of a node. The apply thread publishes each main revision. Live watches receive its events
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * at a time.
  */
 public final class WatchHub {
-    private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
+    private static final Logger LOG = Loggers.getLogger(WatchHub.class);
 
     private final WatchHistory history;
     private final Executor executor;

@@ -11,6 +11,8 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
+import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.LogQueue;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import java.io.IOException;
@@ -34,6 +36,9 @@ public final class RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
     private static final long POLL_MILLIS = 20;
     private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The time after which a stopping node exits anyway. The systemd unit allows 60 s. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(50);
 
     private final NodeSettings settings;
     private final Node node;
@@ -84,10 +89,15 @@ public final class RunningNode {
                         folder.root(),
                         owner));
         LOG.info("memory profile={}", MemoryProfile.current());
-        Node node = Node.start(settings, configuration, reloader, frontEnd);
-        HeapSizer.start(settings.electionTimeout());
-        SighupHandler.on(() -> reload(node.configuration()));
-        return new RunningNode(settings, node, out, frontEnd).run();
+        AgentLogging.startQueueing();
+        try {
+            Node node = Node.start(settings, configuration, reloader, frontEnd);
+            HeapSizer.start(settings.electionTimeout());
+            SighupHandler.on(() -> reload(node.configuration()));
+            return new RunningNode(settings, node, out, frontEnd).run();
+        } finally {
+            LogQueue.flush(); // the caller may print an error, which must be the last line
+        }
     }
 
     private static void reload(RunningConfiguration configuration) {
@@ -142,15 +152,33 @@ public final class RunningNode {
     }
 
     private void stopGracefully(CountDownLatch stopped) {
+        DaemonThreads.start("stop-deadline", this::haltAtDeadline);
         boolean requested = stopped.getCount() > 0; // false if the node has already stopped itself
         if (requested) {
             LOG.info("node {} is stopping", settings.name());
             node.store().handOver(LEADER_TRANSFER_TIMEOUT).join();
         }
         node.close();
+        LogQueue.flush();
         if (requested && frontEnd != null) {
             frontEnd.stoppedOnRequest();
         }
+    }
+
+    /** Ends the process if stopping hangs. That is as safe as a crash, because acknowledged writes are in the Raft log. */
+    private void haltAtDeadline() {
+        try {
+            TimeUnit.SECONDS.sleep(STOP_TIMEOUT.toSeconds());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        LOG.error(
+                "node {} did not stop within {} s and exits now; its next start replays the Raft log",
+                settings.name(),
+                STOP_TIMEOUT.toSeconds());
+        LogQueue.flush();
+        Runtime.getRuntime().halt(ExitCode.INTERNAL_ERROR.number());
     }
 
     /**
@@ -188,9 +216,16 @@ public final class RunningNode {
         if (AgentLogging.isStructured() || frontEnd != null) {
             LOG.atInfo().log(message);
         } else {
-            out.println(message);
-            out.flush();
+            printLine(message);
         }
+    }
+
+    /** Prints a line in order with the log. The caller supervises the node, so it must not wait for the output. */
+    private void printLine(String line) {
+        LogQueue.add(() -> {
+            out.println(line);
+            out.flush();
+        });
     }
 
     private void printReady() {
@@ -219,10 +254,9 @@ public final class RunningNode {
             return;
         }
         if (!settings.secured() && !settings.arbiter()) {
-            out.printf("  try it:             etcdctl --endpoints=%s put greeting hello%n", endpoint);
-            out.printf("  for Kubernetes:     kube-apiserver --etcd-servers=%s%n", url);
+            printLine("  try it:             etcdctl --endpoints=" + endpoint + " put greeting hello");
+            printLine("  for Kubernetes:     kube-apiserver --etcd-servers=" + url);
         }
-        out.printf("  stop it:            Ctrl-C%n");
-        out.flush();
+        printLine("  stop it:            Ctrl-C");
     }
 }

@@ -8,7 +8,11 @@ import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.Diagnostics;
 import io.quorlite.systemtests.fixture.SteadyWrites;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +53,31 @@ class HungDiskIT {
                     assertThat(writes.failed()).isEmpty();
                 }
             });
+        }
+    }
+
+    /** Closing syncs the database, so the shutdown hangs. The tracer holds the exit, but only until it detaches. */
+    @Test
+    void sigtermEndsNodeWhoseShutdownHangs() throws Exception {
+        assumeTrue(SlowDiskIT.straceWorks(), "strace cannot trace here");
+        try (AgentCluster cluster = AgentCluster.of(1)) {
+            AgentNode node = cluster.leader();
+            ProcessHandle process =
+                    ProcessHandle.of(node.process().orElseThrow().pid()).orElseThrow();
+            Process trace = SlowDiskIT.slowSyncs(node, HANG_MICROS);
+            try {
+                Polling.await("the stall", () -> node.run("status").out().contains("its disk is stalled"));
+                process.destroy();
+
+                Polling.await(
+                        "the exit",
+                        () -> !process.isAlive()
+                                || Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
+                                        .isEmpty());
+            } finally {
+                trace.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+            }
+            assertThat(process.onExit()).succeedsWithin(Duration.ofSeconds(30));
         }
     }
 }

@@ -17,6 +17,7 @@ import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates online backups of this member, one at a time. It takes the same kind of snapshot that followers receive, then
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class BackupCalls {
-    private static final Logger log = LoggerFactory.getLogger(BackupCalls.class);
+    private static final Logger log = Loggers.getLogger(BackupCalls.class);
 
     private final DataDirectory directory;
     private final StoreState state;

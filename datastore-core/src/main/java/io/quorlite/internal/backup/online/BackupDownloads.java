@@ -2,6 +2,7 @@ package io.quorlite.internal.backup.online;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks backups that are being downloaded, possibly slowly. The files are unlinked, so closing a channel frees its
@@ -35,7 +35,7 @@ public final class BackupDownloads {
     /** The progress that a slow download must make within every {@link #GRACE_SECONDS}. */
     static final long PROGRESS_BYTES_MIN = 1 << 20;
 
-    private static final Logger log = LoggerFactory.getLogger(BackupDownloads.class);
+    private static final Logger log = Loggers.getLogger(BackupDownloads.class);
 
     private final Path staging;
     private final LongSupplier nanoClock;

@@ -4,6 +4,7 @@ import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.kvstore.file.ReplacedDatabases;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Preserves the data that an online restore replaced, so that the restore can be undone. The restore keeps the old
@@ -25,7 +25,7 @@ public final class PreRestoreData {
      */
     public static final int KEPT_MAX = 3;
 
-    private static final Logger log = LoggerFactory.getLogger(PreRestoreData.class);
+    private static final Logger log = Loggers.getLogger(PreRestoreData.class);
 
     private final Path database;
     private final BackupCalls backups;

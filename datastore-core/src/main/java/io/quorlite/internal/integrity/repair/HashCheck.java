@@ -5,6 +5,7 @@ import io.quorlite.internal.integrity.HashTrail;
 import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.integrity.Hashes;
 import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Member;
@@ -15,7 +16,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects diverged replicas. Each follower periodically sends its hashes to the leader, which responds whether that
@@ -32,7 +32,7 @@ public final class HashCheck {
      */
     static final int CONFIRMING_CHECKS = 3;
 
-    private static final Logger log = LoggerFactory.getLogger(HashCheck.class);
+    private static final Logger log = Loggers.getLogger(HashCheck.class);
 
     private final Replication replication;
     private final ClusterVersion version;

@@ -11,6 +11,7 @@ import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.directory.DivergedMarker;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Replication;
@@ -20,7 +21,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Coordinates the detection and repair of corruption on this member. {@link Scrub} scans for rows with bad checksums,
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * the leader's snapshot. In a single-node cluster, {@link CorruptRows} reports the corrupt rows instead. Thread-safe.
  */
 public final class Integrity implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Integrity.class);
+    private static final Logger log = Loggers.getLogger(Integrity.class);
 
     private final StoreState state;
     private final Replication replication;

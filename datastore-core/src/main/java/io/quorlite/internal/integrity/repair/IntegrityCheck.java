@@ -1,6 +1,7 @@
 package io.quorlite.internal.integrity.repair;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.support.Loggers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -9,14 +10,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the whole key-value database after a read failed with an exception that does not prove corruption. The
  * member counts as corrupt only if this check fails. Thread-safe.
  */
 final class IntegrityCheck {
-    private static final Logger log = LoggerFactory.getLogger(IntegrityCheck.class);
+    private static final Logger log = Loggers.getLogger(IntegrityCheck.class);
 
     /**
      * The pause after an integrity check, as a multiple of that check's duration. Checks thus run at most a tenth of

@@ -3,12 +3,12 @@ package io.quorlite.internal.integrity.repair;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.storage.sqlite.CorruptRowException;
+import io.quorlite.internal.support.Loggers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A background scan that verifies the checksums of all rows of the key history, a little each second, so that a row
@@ -37,7 +37,7 @@ public final class Scrub {
 
     private static final int BUSY_DIVISOR = 4;
 
-    private static final Logger log = LoggerFactory.getLogger(Scrub.class);
+    private static final Logger log = Loggers.getLogger(Scrub.class);
 
     private final StoreState state;
     private final Executor maintenance;

@@ -10,6 +10,7 @@ import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.proposal.PendingCommands.Pending;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.RequestLoop;
 import io.quorlite.internal.support.RequestPhases.Phase;
 import io.quorlite.replication.ProposalListener;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Proposes commands to the Raft log and completes their futures when they are applied.
@@ -75,7 +75,7 @@ public final class Proposer {
      */
     private static final int SLOWEST_BYTES_PER_SECOND = 2 << 10;
 
-    private static final Logger log = LoggerFactory.getLogger(Proposer.class);
+    private static final Logger log = Loggers.getLogger(Proposer.class);
 
     private final Replication replication;
     private final long origin;

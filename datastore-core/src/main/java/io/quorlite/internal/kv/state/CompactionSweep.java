@@ -3,6 +3,7 @@ package io.quorlite.internal.kv.state;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.statemachine.KvStateMachine;
+import io.quorlite.internal.support.Loggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Physically deletes the rows that a compaction of the key history made obsolete. It works in slices: short database
@@ -49,7 +49,7 @@ public final class CompactionSweep {
      */
     private static final int PAUSE_FACTOR_LAGGING = 1;
 
-    private static final Logger log = LoggerFactory.getLogger(CompactionSweep.class);
+    private static final Logger log = Loggers.getLogger(CompactionSweep.class);
 
     private final StoreState state;
     private final ScheduledExecutorService maintenance;

@@ -7,6 +7,7 @@ import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.metrics.Histogram;
 import io.quorlite.internal.statemachine.KvStateMachine;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Returns the key-value database's unused space to the file system. It works in slices: short database transactions
@@ -53,7 +53,7 @@ public final class Defragmentation {
 
     private static final int BOUNDS = 13;
 
-    private static final Logger log = LoggerFactory.getLogger(Defragmentation.class);
+    private static final Logger log = Loggers.getLogger(Defragmentation.class);
 
     private final StoreState state;
     private final BooleanSupplier diskIsFull;

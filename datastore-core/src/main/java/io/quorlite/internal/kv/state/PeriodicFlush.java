@@ -1,12 +1,12 @@
 package io.quorlite.internal.kv.state;
 
+import io.quorlite.internal.support.Loggers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Commits applied changes to the SQLite database file periodically, so that a page that several small writes modify is
@@ -27,7 +27,7 @@ public final class PeriodicFlush {
      */
     private static final int UNSAVED_TICKS_MAX = 30;
 
-    private static final Logger log = LoggerFactory.getLogger(PeriodicFlush.class);
+    private static final Logger log = Loggers.getLogger(PeriodicFlush.class);
 
     private final StoreState state;
     private final Executor maintenance;

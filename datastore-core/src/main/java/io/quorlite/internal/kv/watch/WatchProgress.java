@@ -1,5 +1,6 @@
 package io.quorlite.internal.kv.watch;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.watch.WatchHub;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -9,14 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends periodic progress notifications to idle watches that requested them, so that a client can resume from a
  * revision that is not yet compacted. Thread-safe.
  */
 public final class WatchProgress {
-    private static final Logger log = LoggerFactory.getLogger(WatchProgress.class);
+    private static final Logger log = Loggers.getLogger(WatchProgress.class);
 
     private final WatchHub hub;
     private final ScheduledExecutorService timer;

@@ -9,6 +9,7 @@ import io.quorlite.internal.statemachine.Staging;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.system.DatabaseBackup;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Completes an online restore: replaces a key-value database with the backup whose chunks were replicated through the
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * deterministic. Stateless.
  */
 public final class StagedBackup {
-    private static final Logger log = LoggerFactory.getLogger(StagedBackup.class);
+    private static final Logger log = Loggers.getLogger(StagedBackup.class);
 
     private StagedBackup() {}
 

@@ -4,6 +4,7 @@ import io.quorlite.internal.kvstore.index.KeyIndex;
 import io.quorlite.internal.kvstore.table.HeadScan;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
 /**
@@ -48,7 +48,7 @@ public final class SavedIndex {
     private static final String DELETIONS = ".keys-deleted";
     private static final String REWRITTEN = ".keys-new";
 
-    private static final Logger log = LoggerFactory.getLogger(SavedIndex.class);
+    private static final Logger log = Loggers.getLogger(SavedIndex.class);
 
     private final Path database;
     private final long databaseBytesMin;

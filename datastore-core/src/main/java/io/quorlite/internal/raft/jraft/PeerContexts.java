@@ -3,6 +3,7 @@ package io.quorlite.internal.raft.jraft;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerListener;
 import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.rpc.Connection;
 import io.quorlite.sofajraft.rpc.impl.ConnectionClosedEventListener;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The logical connections that SOFAJRaft sees: one per member, regardless of how often that member reconnects.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * arriving and no response is sent for a long time, both the numbering and the connection are reset.
  */
 final class PeerContexts implements PeerListener {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerContexts.class);
+    private static final Logger LOG = Loggers.getLogger(PeerContexts.class);
 
     private static final long DISCONNECTED_MILLIS = 5_000;
 

@@ -1,11 +1,11 @@
 package io.quorlite.internal.raft.jraft;
 
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.util.concurrent.SingleThreadExecutor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The executor on which SOFAJRaft handles followers' responses. It is an event loop of the transport, so most responses
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * counted for another.
  */
 final class ResponseExecutor implements SingleThreadExecutor {
-    private static final Logger LOG = LoggerFactory.getLogger(ResponseExecutor.class);
+    private static final Logger LOG = Loggers.getLogger(ResponseExecutor.class);
 
     private final EventExecutor loop;
 

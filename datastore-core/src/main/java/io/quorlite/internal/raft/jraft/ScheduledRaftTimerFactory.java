@@ -1,6 +1,7 @@
 package io.quorlite.internal.raft.jraft;
 
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.core.Scheduler;
 import io.quorlite.sofajraft.util.SPI;
 import io.quorlite.sofajraft.util.timer.RaftTimerFactory;
@@ -16,7 +17,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements SOFAJRaft's timers with scheduled executors, which sleep until a task is due. The default timers wake
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 @SPI(priority = 10)
 public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
-    private static final Logger LOG = LoggerFactory.getLogger(ScheduledRaftTimerFactory.class);
+    private static final Logger LOG = Loggers.getLogger(ScheduledRaftTimerFactory.class);
 
     /** The timer settings of the node that the current thread is starting. */
     private static final ThreadLocal<@Nullable Starting> STARTING = new ThreadLocal<>();

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.log;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.storage.impl.LogManagerImpl;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -12,7 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Waits for late readers: threads that may still read Raft log entries that are being dropped. SOFAJRaft's log manager
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * concurrently.
  */
 final class LateReaders {
-    private static final Logger log = LoggerFactory.getLogger(LateReaders.class);
+    private static final Logger log = Loggers.getLogger(LateReaders.class);
     private static final String MANAGER = LogManagerImpl.class.getName();
     private static final Set<String> READ_METHODS = Set.of("getEntry", "getTerm");
     /**

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.log;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.sofajraft.entity.EnumOutter.EntryType;
 import io.quorlite.sofajraft.entity.LogEntry;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a Raft log when it is opened: verifies every record, finishes operations that a crash interrupted, and
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * are treated as torn and truncated.
  */
 final class LogRecovery {
-    private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
+    private static final Logger log = Loggers.getLogger(LogRecovery.class);
 
     private final Disk disk;
     private final Path directory;

@@ -4,6 +4,7 @@ import io.quorlite.counts.Durations;
 import io.quorlite.internal.metrics.Histogram;
 import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
 import io.quorlite.sofajraft.conf.ConfigurationManager;
@@ -27,7 +28,6 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Raft log, stored as append-only segment files in one directory. An append is one write and one sync, and returns
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * is durable, and gets records only after the previous segment is completely durable.
  */
 public final class SegmentedLogStorage implements LogStorage {
-    private static final Logger log = LoggerFactory.getLogger(SegmentedLogStorage.class);
+    private static final Logger log = Loggers.getLogger(SegmentedLogStorage.class);
     private static final long IDLE_THREAD_SECONDS = 10;
 
     private static final long SYNC_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);

@@ -5,6 +5,7 @@ import io.quorlite.internal.raft.transport.Admission;
 import io.quorlite.internal.raft.transport.PeerKinds;
 import io.quorlite.internal.raft.transport.PeerListener;
 import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +22,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The incarnation IDs that this member knows. An <em>incarnation ID</em> is a random number that identifies one
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * share a member that has a different ID in each. Thread-safe.
  */
 public final class Incarnations implements Admission {
-    private static final Logger LOG = LoggerFactory.getLogger(Incarnations.class);
+    private static final Logger LOG = Loggers.getLogger(Incarnations.class);
 
     /** If more incarnation IDs are known, those of removed members are dropped, to keep the peer handshake small. */
     private static final int REMEMBERED_MAX = 1_000;

@@ -6,13 +6,13 @@ import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerListener;
 import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.support.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects a dead leader process before the election timeout: both connections with the leader are lost, and it accepts
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * time.
  */
 public final class LeaderFailureDetector implements PeerListener {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderFailureDetector.class);
+    private static final Logger LOG = Loggers.getLogger(LeaderFailureDetector.class);
 
     /** The time allowed for reconnecting to a leader that is still alive. */
     private static final long RECONNECT_MILLIS = 40;

@@ -6,6 +6,7 @@ import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerUnavailableException;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,7 +23,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Downloads another member's snapshot into the staging directory on a dedicated thread. Each chunk is checksummed. The
@@ -54,7 +54,7 @@ public final class SnapshotDownload {
     /** A chunk that was requested and has not been written to the file yet. */
     private record Chunk(long offset, int length, long requestedNanos, CompletableFuture<byte[]> reply) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
+    private static final Logger LOG = Loggers.getLogger(SnapshotDownload.class);
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_MILLIS = 100;
 

@@ -5,6 +5,7 @@ import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.PeerReply;
 import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Replica;
 import io.quorlite.replication.ReplicationException;
@@ -21,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates database snapshots for members that lag too far to catch up from the log, and serves them in chunks. Members
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>All state is confined to the single thread {@code owner}. Snapshots are created on {@code maker}.
  */
 public final class SnapshotSender {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
+    private static final Logger LOG = Loggers.getLogger(SnapshotSender.class);
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
     /** The minimum backoff after creating a snapshot failed, which usually means that the disk is full. */

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.state;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.replication.Replica;
@@ -7,14 +8,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports the first fatal error of the Raft layer to the state machine ({@code Replica}), which must then stop.
  * Thread-safe.
  */
 public final class FatalFailures {
-    private static final Logger LOG = LoggerFactory.getLogger(FatalFailures.class);
+    private static final Logger LOG = Loggers.getLogger(FatalFailures.class);
 
     private final Replica replica;
     private final String name;

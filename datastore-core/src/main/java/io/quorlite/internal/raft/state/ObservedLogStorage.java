@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.state;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
 import io.quorlite.sofajraft.conf.ConfigurationManager;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A wrapper of the Raft log store that tracks the configuration entries, which SOFAJRaft does not expose on followers.
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * any thread may query it.
  */
 public final class ObservedLogStorage implements LogStorage {
-    private static final Logger LOG = LoggerFactory.getLogger(ObservedLogStorage.class);
+    private static final Logger LOG = Loggers.getLogger(ObservedLogStorage.class);
 
     /** A configuration entry of the log. */
     public record LoggedConfiguration(long index, Configuration members, Configuration oldMembers) {

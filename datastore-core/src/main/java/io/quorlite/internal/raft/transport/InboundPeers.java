@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.quorlite.internal.support.EventLoops;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.BindException;
@@ -23,12 +24,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The server socket for peers, and the inbound connections that other members have opened to it. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(InboundPeers.class);
+    private static final Logger LOG = Loggers.getLogger(InboundPeers.class);
 
     /** The maximum number of connections with an unfinished handshake. Real peers never need more. */
     private static final int HANDSHAKES_MAX = 64;

@@ -5,13 +5,13 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorlite.internal.raft.transport.PeerUnavailableException.Reason;
+import io.quorlite.internal.support.Loggers;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection to a member after a successful handshake. Reads and writes frames, matches responses to calls, and
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class PeerConnection extends ByteToMessageDecoder {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
+    private static final Logger LOG = Loggers.getLogger(PeerConnection.class);
 
     /** The reason for closing a connection on which the peer has stopped responding. */
     static final String TIMED_OUT = "keep-alive timeout: no data was received from the peer";

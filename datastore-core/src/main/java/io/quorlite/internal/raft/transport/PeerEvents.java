@@ -1,16 +1,16 @@
 package io.quorlite.internal.raft.transport;
 
+import io.quorlite.internal.support.Loggers;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Delivers peer connection events to listeners, on a separate thread so that the listeners may block. Thread-safe. */
 final class PeerEvents {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerEvents.class);
+    private static final Logger LOG = Loggers.getLogger(PeerEvents.class);
 
     private final List<PeerListener> listeners = new CopyOnWriteArrayList<>();
     private final Executor executor;

@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.quorlite.counts.PeerCounts;
 import io.quorlite.internal.raft.transport.PeerUnavailableException.Reason;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries requests and responses between members. Thread-safe; only {@link #start} and {@link #close} block.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * class.
  */
 public class PeerTransport implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
+    private static final Logger LOG = Loggers.getLogger(PeerTransport.class);
     private static final int CLOSE_SECONDS = 5;
 
     /**

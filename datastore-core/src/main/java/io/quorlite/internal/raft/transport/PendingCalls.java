@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.util.collection.LongObjectHashMap;
 import io.grpc.netty.shaded.io.netty.util.collection.LongObjectMap;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.quorlite.internal.raft.transport.PeerUnavailableException.Reason;
+import io.quorlite.internal.support.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The calls of one connection that await a response, and their timeouts. A timeout measures only the time in which the
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * arriving. Confined to the connection's event loop, except for {@link #reserve} and {@link #release}.
  */
 final class PendingCalls {
-    private static final Logger LOG = LoggerFactory.getLogger(PendingCalls.class);
+    private static final Logger LOG = Loggers.getLogger(PendingCalls.class);
 
     /** The minimum delay between scans for timed-out calls. A call may fail this much after its deadline. */
     private static final long EXPIRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

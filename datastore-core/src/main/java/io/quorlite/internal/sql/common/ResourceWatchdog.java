@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.common;
 
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Loggers;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Interrupts clients' SQL statements if, together, they take too much native memory or write too much to temporary
@@ -30,7 +30,7 @@ final class ResourceWatchdog {
 
     static final ResourceWatchdog OF_PROCESS = new ResourceWatchdog();
 
-    private static final Logger log = LoggerFactory.getLogger(ResourceWatchdog.class);
+    private static final Logger log = Loggers.getLogger(ResourceWatchdog.class);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The number of sampling intervals without a statement after which an SQLite connection is no longer monitored. */

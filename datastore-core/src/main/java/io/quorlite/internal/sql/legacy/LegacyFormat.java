@@ -9,6 +9,7 @@ import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The operations on a database in the format of release 0.2: applying groups of statements, and the conversion to page replication. Used by the holder of the write lock.
@@ -34,7 +34,7 @@ public final class LegacyFormat {
     /** The statement timeout in a cluster of version 0.2, where every member must execute each statement. */
     public static final long STATEMENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    private static final Logger log = LoggerFactory.getLogger(LegacyFormat.class);
+    private static final Logger log = Loggers.getLogger(LegacyFormat.class);
 
     private final Path file;
     private final long id;

@@ -4,6 +4,7 @@ import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.ImportCheck;
 import io.quorlite.internal.sql.write.LeaderTransactions;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,12 +13,11 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /** The file that a session is uploading with {@link ImportStatements}, staged beside the database. Not thread-safe, except for {@link #cancel}. */
 final class FileUpload {
-    private static final Logger log = LoggerFactory.getLogger(FileUpload.class);
+    private static final Logger log = Loggers.getLogger(FileUpload.class);
 
     private final LeaderTransactions leader;
     private final LongSupplier numbers;

@@ -6,6 +6,7 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.storage.sqlite.ReadConnection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -21,7 +22,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The pool of a database's read connections. It keeps a few idle ones and opens more on demand. An idle connection
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * {@link #changed} after each commit. Thread-safe.
  */
 public final class SqlReaders implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(SqlReaders.class);
+    private static final Logger log = Loggers.getLogger(SqlReaders.class);
     private static final int IDLE_MAX = 4;
     private static final int MAX = 64;
     private static final int LARGE_MAX = MAX / 2;

@@ -3,20 +3,20 @@ package io.quorlite.internal.sql.storage;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The health of this member's replica of a database: healthy, suspended, out of disk space, or in need of a snapshot.
  * Thread-safe.
  */
 final class DatabaseHealth implements Consumer<Throwable> {
-    private static final Logger log = LoggerFactory.getLogger(DatabaseHealth.class);
+    private static final Logger log = Loggers.getLogger(DatabaseHealth.class);
 
     /**
      * The delay before an SQL database that was taken out of service (suspended) after an unexpected error is reopened.

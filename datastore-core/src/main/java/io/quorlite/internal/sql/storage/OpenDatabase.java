@@ -11,6 +11,7 @@ import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.sql.write.WriteScheduler;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The components of a database whose file is open.
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public record OpenDatabase(
         WritableReplica replica, SqlReaders readers, WriteScheduler scheduler, LeaderTransactions leader) {
-    private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
+    private static final Logger log = Loggers.getLogger(OpenDatabase.class);
     private static final String QUARANTINE_SUFFIX = ".damaged";
     private static final List<String> PARTS = List.of("", "-wal");
 

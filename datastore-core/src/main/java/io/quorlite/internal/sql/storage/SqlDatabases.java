@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.sql.write.OpenCommitGroup;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All SQL databases of this member, one file each. The Raft log determines which databases exist and what they contain;
@@ -31,7 +31,7 @@ public final class SqlDatabases implements AutoCloseable {
      */
     public static final int COMMIT_GROUP_BYTES_MAX = (int) (OpenCommitGroup.BYTES_MAX + StatementRecorder.BYTES_MAX);
 
-    private static final Logger log = LoggerFactory.getLogger(SqlDatabases.class);
+    private static final Logger log = Loggers.getLogger(SqlDatabases.class);
 
     /**
      * If more SQL databases than this have their file open, idle ones are closed after one second instead of after the

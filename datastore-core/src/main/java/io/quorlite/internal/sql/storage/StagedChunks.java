@@ -4,6 +4,7 @@ import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.pages.PositionalFile;
 import io.quorlite.internal.sql.write.Chunks;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -15,14 +16,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The committed chunks of a database's large commit groups, which wait on disk for their group's last chunk. The files are unlinked as soon as they are open; after a restart,
  * the Raft log delivers the chunks again. Thread-safe.
  */
 final class StagedChunks {
-    private static final Logger log = LoggerFactory.getLogger(StagedChunks.class);
+    private static final Logger log = Loggers.getLogger(StagedChunks.class);
 
     private final Path file;
     private final BooleanSupplier diskFull;

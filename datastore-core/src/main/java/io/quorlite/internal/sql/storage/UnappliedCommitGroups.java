@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A buffer of the commit groups that an SQL database has received from the log but not yet applied. It spills to disk,
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * database waits for a snapshot. Thread-safe.
  */
 final class UnappliedCommitGroups implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(UnappliedCommitGroups.class);
+    private static final Logger log = Loggers.getLogger(UnappliedCommitGroups.class);
 
     /** The maximum bytes of unapplied commit groups to keep in memory; further ones spill to disk. */
     static final long MEMORY_BYTES_MAX =

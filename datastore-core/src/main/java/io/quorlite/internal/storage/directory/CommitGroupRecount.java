@@ -3,11 +3,11 @@ package io.quorlite.internal.storage.directory;
 import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.sql.storage.OfflineApplier;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Corrects the stored number of commit groups of each SQL database, when a member is converted to a single-node
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Idempotent and stateless.
  */
 final class CommitGroupRecount {
-    private static final Logger log = LoggerFactory.getLogger(CommitGroupRecount.class);
+    private static final Logger log = Loggers.getLogger(CommitGroupRecount.class);
 
     private CommitGroupRecount() {}
 

@@ -4,6 +4,7 @@ import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.disk.SpaceReserve;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.RemovedFromClusterException;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A member's data directory, locked exclusively by this process until it is closed.
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
+    private static final Logger log = Loggers.getLogger(DataDirectory.class);
     private static final String FORMAT = "quorlite 1\n";
     private static final String FORMAT_2 = "quorlite 2\n";
     private static final String REMOVED = "removed";

@@ -3,6 +3,7 @@ package io.quorlite.internal.storage.directory;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,7 +16,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An exclusive lock on a data directory, both across processes and within one. No other code may open the file
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * of links and of how the path is written.
  */
 public final class DirectoryLock implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(DirectoryLock.class);
+    private static final Logger log = Loggers.getLogger(DirectoryLock.class);
     private static final String PROPERTY = "io.quorlite.lock.";
     private static final String HELD = "held";
     private static final String CLOSING = "closing";

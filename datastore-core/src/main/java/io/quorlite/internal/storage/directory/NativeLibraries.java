@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.directory;
 
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the directory into which SQLite and Netty unpack their native libraries. Both default to the JVM's temporary
@@ -23,7 +23,7 @@ public final class NativeLibraries {
             List.of("org.sqlite.tmpdir", "io.grpc.netty.shaded.io.netty.native.workdir");
 
     private static final String PREFERRED = "quorlite.native.directory";
-    private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
+    private static final Logger LOG = Loggers.getLogger(NativeLibraries.class);
 
     private NativeLibraries() {}
 

@@ -5,11 +5,11 @@ import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves and restores a copy of a member's database, for rolling back a failed upgrade. The Raft log and vote are never
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * copy up to date, as after a power failure, if the log reaches back far enough. Stateless.
  */
 final class RollbackCopy {
-    private static final Logger log = LoggerFactory.getLogger(RollbackCopy.class);
+    private static final Logger log = Loggers.getLogger(RollbackCopy.class);
     private static final String DATABASE = "quorlite.db";
 
     /**

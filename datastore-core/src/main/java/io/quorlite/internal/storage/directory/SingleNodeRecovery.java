@@ -3,9 +3,9 @@ package io.quorlite.internal.storage.directory;
 import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Converts a stopped member into the only member of a new cluster, to recover from quorum loss. Replaces the identity
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * repeats the conversion. Stateless.
  */
 final class SingleNodeRecovery {
-    private static final Logger log = LoggerFactory.getLogger(SingleNodeRecovery.class);
+    private static final Logger log = Loggers.getLogger(SingleNodeRecovery.class);
 
     /** A test hook, called with the name of each completed step. */
     interface StepHook {

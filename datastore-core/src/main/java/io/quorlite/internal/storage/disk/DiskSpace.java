@@ -2,6 +2,7 @@ package io.quorlite.internal.storage.disk;
 
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -11,7 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Monitors a member's free disk space and rejects writes before the disk fills up, at the thresholds of
@@ -39,7 +39,7 @@ public final class DiskSpace {
      */
     private static final int POLLS_BEFORE_RETRY = 36_000;
 
-    private static final Logger log = LoggerFactory.getLogger(DiskSpace.class);
+    private static final Logger log = Loggers.getLogger(DiskSpace.class);
 
     private final String name;
     private final Volume volume;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.sqlite;
 
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a database file atomically: a crash at any point leaves either the old or the new file
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class DatabaseFiles {
-    private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
+    private static final Logger log = Loggers.getLogger(DatabaseFiles.class);
 
     /** The suffix of a file that is being copied from another file system, and may be incomplete. */
     private static final String PARTIAL_SUFFIX = ".coming";

@@ -1,14 +1,14 @@
 package io.quorlite.internal.storage.sqlite;
 
+import io.quorlite.internal.support.Loggers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
 /** Frees the native memory of SQLite's page caches. */
 public final class PageCaches {
-    private static final Logger log = LoggerFactory.getLogger(PageCaches.class);
+    private static final Logger log = Loggers.getLogger(PageCaches.class);
 
     private PageCaches() {}
 

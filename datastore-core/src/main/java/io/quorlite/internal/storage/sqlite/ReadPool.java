@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.sqlite;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.ProcessCaches;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingDeque;
@@ -7,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A fixed-size pool of read connections, sized to the number of reading threads. A thread waits if none is free.
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param <R> the type that reads the tables on one connection
  */
 public final class ReadPool<R> implements AutoCloseable, ProcessCaches.Cache {
-    private static final Logger log = LoggerFactory.getLogger(ReadPool.class);
+    private static final Logger log = Loggers.getLogger(ReadPool.class);
     private static final long CLOSE_WAIT_SECONDS = 10;
 
     private final int size;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.sqlite;
 
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -8,12 +9,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
 /** Read-only access to a database file that is not in use. Stateless. */
 public final class StoppedDatabase {
-    private static final Logger log = LoggerFactory.getLogger(StoppedDatabase.class);
+    private static final Logger log = Loggers.getLogger(StoppedDatabase.class);
 
     /** A read operation on a connection. */
     @FunctionalInterface

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.quorlite.internal.support.LogQueue;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,7 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.quorlite.internal.raft.transport");
 
     LogLines() {
+        LogQueue.flush();
         setContext(logger.getLoggerContext());
         start();
         logger.setLevel(Level.INFO); // regardless of the tests' configured log level
@@ -26,6 +28,7 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
     }
 
     List<String> containing(String... parts) {
+        LogQueue.flush();
         return lines.stream()
                 .filter(line -> List.of(parts).stream().allMatch(line::contains))
                 .toList();

@@ -21,6 +21,7 @@ import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.sql.storage.SqlFile;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.LogQueue;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -208,6 +209,7 @@ class SqlRecoveryTest {
                 DatastoreAccess.node(store).sql().rebuild().tick();
                 Thread.sleep(5);
             }
+            LogQueue.flush();
             return said.list.stream()
                     .filter(event -> event.getFormattedMessage().contains("there is no other voter"))
                     .count();

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.internal.support.LogQueue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,12 +90,14 @@ class DiskSpaceTest {
         Logger logger = (Logger) LoggerFactory.getLogger(DiskSpace.class);
         ListAppender<ILoggingEvent> events = new ListAppender<>();
         events.start();
+        LogQueue.flush();
         logger.addAppender(events);
         logger.setLevel(Level.INFO);
         try {
             volume.free = mibAfter * MIB;
             disk.tick();
         } finally {
+            LogQueue.flush();
             logger.setLevel(null);
             logger.detachAppender(events);
         }

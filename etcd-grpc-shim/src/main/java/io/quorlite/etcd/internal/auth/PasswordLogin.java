@@ -7,10 +7,10 @@ import io.quorlite.auth.AuthState.Credentials;
 import io.quorlite.datastore.Logins;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.internal.support.Futures;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.server.internal.grpc.RejectionLog;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.LoggerFactory;
 
 /** Authenticates users by password and issues tokens. Thread-safe and non-blocking. */
 public final class PasswordLogin {
@@ -23,7 +23,7 @@ public final class PasswordLogin {
     private final Logins logins;
     private final Passwords passwords;
     private final CallerTokens tokens;
-    private final RejectionLog log = new RejectionLog(LoggerFactory.getLogger(PasswordLogin.class));
+    private final RejectionLog log = new RejectionLog(Loggers.getLogger(PasswordLogin.class));
 
     public PasswordLogin(Logins logins, Passwords passwords, CallerTokens tokens) {
         this.logins = logins;

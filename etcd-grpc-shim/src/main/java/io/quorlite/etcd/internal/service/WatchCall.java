@@ -10,6 +10,7 @@ import io.quorlite.etcd.internal.codec.WatchEncoder;
 import io.quorlite.etcd.internal.usage.UsageCall;
 import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
 import io.quorlite.etcd.proto.rpc.WatchRequest;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.RequestPhases;
 import io.quorlite.server.internal.flow.EncodedReply;
 import io.quorlite.watch.WatchMessage;
@@ -27,7 +28,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One client's gRPC watch stream. Client requests are passed to the store's {@link WatchStream}, and the store's
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * loop, and the {@link WatchSink} methods on the store's threads. No requests are read while the queue is full.
  */
 final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink {
-    private static final Logger LOG = LoggerFactory.getLogger(WatchCall.class);
+    private static final Logger LOG = Loggers.getLogger(WatchCall.class);
 
     private final ServerCall<WatchRequest, EncodedReply> call;
     private final Executor loop;

@@ -1,5 +1,6 @@
 package io.quorlite.etcd.internal.usage;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.RequestPhases.Phase;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -13,7 +14,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The rate-limited log of slow requests. A log line never contains a stored value. It also omits error messages,
@@ -24,7 +24,7 @@ final class SlowLog {
     static final int LINES_PER_PERIOD = 5;
     static final Duration PERIOD = Duration.ofSeconds(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(SlowLog.class);
+    private static final Logger LOG = Loggers.getLogger(SlowLog.class);
     private static final Map<Phase, String> FIELDS = Map.of(
             Phase.RECEIVE, "receiveMillis",
             Phase.HANDLE, "handleMillis",

@@ -4,12 +4,12 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.quorlite.internal.support.Loggers;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A Netty handler that limits the number of open connections. At the limit the server stops accepting, so new
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 @ChannelHandler.Sharable
 public final class AcceptLimit extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(AcceptLimit.class);
+    private static final Logger LOG = Loggers.getLogger(AcceptLimit.class);
 
     private final String clients;
     private final int max;

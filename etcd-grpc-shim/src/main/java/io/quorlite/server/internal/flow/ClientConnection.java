@@ -7,13 +7,13 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.quorlite.internal.support.Loggers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client connection, with a count of the response bytes that were sent on it but that the client has not read yet.
@@ -28,7 +28,7 @@ public final class ClientConnection {
      */
     static final int STALLED_CHECKS = 5;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+    private static final Logger LOG = Loggers.getLogger(ClientConnection.class);
 
     /**
      * The placeholder for the HTTP/2 stream ID on an HTTP/1.1 connection, which has no streams and serves one call at a

@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TlsIdentity;
@@ -17,7 +18,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The TLS of a listener. A connection is checked after the handshake and then every three seconds, to detect revocation.
@@ -35,7 +35,7 @@ public final class ConnectionSecurity {
     private final Supplier<SSLEngine> engines;
     private final Check check;
     private final Predicate<X509Certificate> monitoringOnly;
-    private final RejectionLog log = new RejectionLog(LoggerFactory.getLogger(ConnectionSecurity.class));
+    private final RejectionLog log = new RejectionLog(Loggers.getLogger(ConnectionSecurity.class));
 
     /** Checks a connection whose handshake has succeeded. */
     public interface Check {

@@ -1,13 +1,13 @@
 package io.quorlite.server.internal.grpc;
 
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.quorlite.internal.support.Loggers;
 import java.util.List;
 import java.util.logging.Filter;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@code java.util.logging} filter that replaces gRPC's stack traces for clients' HTTP/2 protocol errors with one
@@ -24,7 +24,7 @@ final class GrpcLog implements Filter {
             .map(name -> Logger.getLogger(PACKAGE + name))
             .toList();
 
-    private static final RejectionLog LOG = new RejectionLog(LoggerFactory.getLogger(GrpcLog.class));
+    private static final RejectionLog LOG = new RejectionLog(Loggers.getLogger(GrpcLog.class));
 
     private final @Nullable Filter delegate;
 

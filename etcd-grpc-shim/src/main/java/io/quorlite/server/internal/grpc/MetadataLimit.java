@@ -7,7 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import org.slf4j.LoggerFactory;
+import io.quorlite.internal.support.Loggers;
 
 /**
  * Rejects requests whose metadata is too large with a descriptive error. gRPC's own rejection has no message.
@@ -30,7 +30,7 @@ final class MetadataLimit implements ServerInterceptor {
     /** The overhead that HTTP/2 adds to the size of each header field. */
     private static final int FIELD_BYTES = 32;
 
-    private final RejectionLog log = new RejectionLog(LoggerFactory.getLogger(MetadataLimit.class));
+    private final RejectionLog log = new RejectionLog(Loggers.getLogger(MetadataLimit.class));
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

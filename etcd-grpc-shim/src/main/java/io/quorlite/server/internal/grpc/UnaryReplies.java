@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorlite.auth.AuthException;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.support.Futures;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.server.internal.flow.EncodedReply;
 import io.quorlite.server.internal.flow.ErrorStatuses;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the results of futures as unary gRPC responses. Responses are passed to the connection's event loop, so that
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * event loop anyway, and the store's read threads have little else to do. Thread-safe.
  */
 public final class UnaryReplies {
-    private static final Logger LOG = LoggerFactory.getLogger(UnaryReplies.class);
+    private static final Logger LOG = Loggers.getLogger(UnaryReplies.class);
 
     private final ErrorStatuses errors;
 

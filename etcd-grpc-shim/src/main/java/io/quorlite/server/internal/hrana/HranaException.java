@@ -1,6 +1,7 @@
 package io.quorlite.server.internal.hrana;
 
 import com.google.gson.JsonObject;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.server.internal.http.HttpExchange;
@@ -8,12 +9,11 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An error that a Hrana client receives. It has no stack trace, because most errors are routine. */
 final class HranaException extends Exception {
     private static final long serialVersionUID = 1;
-    private static final Logger LOG = LoggerFactory.getLogger(HranaService.class);
+    private static final Logger LOG = Loggers.getLogger(HranaService.class);
     private static final int MESSAGE_LENGTH_MAX = 1_000;
 
     /**

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.server.internal.flow.ClientConnection;
 import io.quorlite.server.internal.flow.ResponseMeter;
 import java.io.ByteArrayInputStream;
@@ -21,7 +22,6 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adapts an HTTP/1.1 request or a WebSocket to a gRPC {@code ServerCall}, so that services treat it like a call over
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * {@code ServerCall} methods may be called from any thread; all others are confined to the connection's event loop.
  */
 final class HttpCall extends ServerCall<InputStream, InputStream> {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpCall.class);
+    private static final Logger LOG = Loggers.getLogger(HttpCall.class);
 
     /** The unsent bytes at which {@link #isReady} becomes false. gRPC uses the same threshold. */
     private static final int UNSENT_BYTES_MAX = 32 << 10;

@@ -21,6 +21,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpContentExcept
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
 import io.quorlite.server.internal.flow.ConnectionTimeout;
@@ -34,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the requests of one HTTP/1.1 connection sequentially: health checks, metrics, and gRPC methods called with
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * once the next request has arrived. A WebSocket upgrade is the connection's last request.
  */
 final class HttpHandler extends ChannelDuplexHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
+    private static final Logger LOG = Loggers.getLogger(HttpHandler.class);
 
     /** The time that a client has to read a health check, metrics or error response before it is disconnected. */
     static final Duration UNREAD_TIMEOUT = Duration.ofSeconds(30);

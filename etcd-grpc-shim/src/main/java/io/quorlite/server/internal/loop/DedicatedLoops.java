@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import io.quorlite.server.internal.metrics.Descriptors;
 import java.util.Set;
@@ -18,14 +19,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A server's dedicated event loops, their limit, and the timer that does a loop's I/O while the loop's thread is in a
  * slow call. Thread-safe.
  */
 public final class DedicatedLoops implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DedicatedLoops.class);
+    private static final Logger LOG = Loggers.getLogger(DedicatedLoops.class);
 
     /** The limit of loops, and so of threads that idle connections can occupy. */
     static final int LOOPS_MAX = 128;

@@ -33,6 +33,7 @@ import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
 import io.quorlite.etcd.proto.rpc.WatchGrpc;
 import io.quorlite.etcd.proto.rpc.WatchRequest;
+import io.quorlite.internal.support.LogQueue;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.testing.RealTime;
 import java.net.URI;
@@ -123,6 +124,7 @@ class RequestUsageTest {
 
     private List<String> lines() {
         synchronized (log) {
+            LogQueue.flush();
             return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.quorlite.internal.support.LogQueue;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.ClientLimits;
@@ -153,6 +154,7 @@ class ClientProtocolErrorsTest {
             send(server, new byte[0]);
         } finally {
             server.stop();
+            LogQueue.flush();
             log.detachAppender(told);
             log.setLevel(null);
         }

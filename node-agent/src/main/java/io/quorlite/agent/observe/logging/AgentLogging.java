@@ -10,6 +10,7 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -108,9 +109,15 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
      */
     public static void enableRotation(Path log) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
-                && context.getLogger("ROOT").getAppender(OUTPUT) instanceof Output output) {
+                && context.getLogger("ROOT").getAppender(OUTPUT) instanceof QueuedAppender queued
+                && queued.target() instanceof Output output) {
             output.file = RotatingLog.ofStandardError(log).orElse(null);
         }
+    }
+
+    /** Moves all further writing of the log to the {@link LogQueue}. Call it before a node starts. */
+    public static void startQueueing() {
+        QueuedAppender.startQueueing();
     }
 
     @Override
@@ -123,7 +130,8 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
         appender.setTarget("System.err");
         appender.setEncoder(encoder(context));
         appender.start();
-        context.getLogger("ROOT").addAppender(appender);
+        context.getLogger("ROOT").addAppender(new QueuedAppender(appender));
+        Loggers.providerQueues();
         setLevel(context, Level.toLevel(System.getenv("NODE_AGENT_LOG_LEVEL"), Level.ERROR));
         GRPC_HANDLER_LOGGER.setLevel(java.util.logging.Level.SEVERE);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

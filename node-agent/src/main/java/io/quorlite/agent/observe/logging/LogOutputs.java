@@ -58,7 +58,7 @@ public final class LogOutputs {
                 throw new AgentException(
                         ExitCode.USAGE, "cannot open the log file " + output + "; check its directory and permissions");
             }
-            root.addAppender(appender);
+            root.addAppender(new QueuedAppender(appender));
         }
         if (!outputs.isEmpty() && outputs.stream().noneMatch(STANDARD_ERROR::contains)) {
             root.detachAppender(AgentLogging.OUTPUT);
