@@ -1,6 +1,7 @@
 package io.quorlite.internal.membership;
 
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.MemberBelongings;
 import io.quorlite.replication.Member;
@@ -19,7 +20,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the system records of removed members. The leader does this immediately after a removal. If the leader fails
@@ -33,7 +33,7 @@ public final class FormerMembers {
      */
     private static final int TRANSACTIONS_MAX = 100;
 
-    private static final Logger log = LoggerFactory.getLogger(FormerMembers.class);
+    private static final Logger log = Loggers.getLogger(FormerMembers.class);
 
     private final Replication replication;
     private final ClusterRecords records;
@@ -104,7 +104,7 @@ public final class FormerMembers {
         List<Change> left;
         try {
             left = remainingChanges();
-        } catch (RuntimeException e) { // an unreadable record must not stop this member
+        } catch (Throwable e) { // an unreadable record must not stop this member
             log.error("cannot delete the system records (cluster metadata) of removed members", e);
             return CompletableFuture.completedFuture(null);
         }

@@ -180,7 +180,7 @@ final class HubStream implements WatchStream {
         }
         try {
             return sink.isReady();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             breakWith(e);
             return false;
         }
@@ -200,12 +200,12 @@ final class HubStream implements WatchStream {
         }
         try {
             message.run();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             breakWith(e);
         }
     }
 
-    private void breakWith(RuntimeException cause) {
+    private void breakWith(Throwable cause) {
         broken = cause;
         hub.noteBroken(this, cause);
     }
@@ -226,8 +226,10 @@ final class HubStream implements WatchStream {
         closed = true;
         try {
             last.accept(why);
-        } catch (RuntimeException | Error e) { // a faulty sink must not keep the store from closing
-            why.addSuppressed(e);
+        } catch (Throwable e) { // a faulty sink must not keep the store from closing
+            if (!e.equals(why)) {
+                why.addSuppressed(e);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorlite.internal.command.Command;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.read.AppliedBarriers;
 import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.system.SystemTable;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@link SystemRecords}, the cluster metadata: reads are local, and writes go through the Raft log. Writes
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; does not block.
  */
 public final class SystemCalls implements SystemRecords {
-    private static final Logger log = LoggerFactory.getLogger(SystemCalls.class);
+    private static final Logger log = Loggers.getLogger(SystemCalls.class);
 
     private final Supplier<SystemTable> table;
     private final AppliedBarriers barriers;
@@ -78,7 +78,7 @@ public final class SystemCalls implements SystemRecords {
         for (Runnable listener : listeners) {
             try {
                 listener.run();
-            } catch (RuntimeException e) { // a listener's bug does not affect the replicated state
+            } catch (Throwable e) { // a listener's bug does not affect the replicated state
                 log.error("a listener for system records (cluster metadata) failed", e);
             }
         }

@@ -94,7 +94,14 @@ public final class ReadPath {
             Op.Range range, ReadLevel level, Supplier<RangeSink<T>> sinks, Caller caller) {
         Function<KeySpace, T> evaluation = keys -> {
             rights(caller).requireRead(range.keys());
-            return evaluate(keys, range, sinks.get());
+            try {
+                return evaluate(keys, range, sinks.get());
+            } catch (RuntimeException | OutOfMemoryError e) {
+                throw e;
+            } catch (Throwable e) {
+                // The application's sink may throw anything, which must fail only this read.
+                throw new IllegalStateException(e);
+            }
         };
         Runnable validation = () -> TxnValidator.validate(range);
         boolean isSmall = range.keys().single() || (range.countOnly() && range.revision() <= 0);

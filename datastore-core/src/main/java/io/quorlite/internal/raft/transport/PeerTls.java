@@ -103,7 +103,7 @@ public final class PeerTls {
         }
         try {
             return verifier.refusal(certificate, memberId);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             return "the peer's certificate could not be verified: " + e;
         }
     }

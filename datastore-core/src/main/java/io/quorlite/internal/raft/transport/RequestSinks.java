@@ -2,15 +2,15 @@ package io.quorlite.internal.raft.transport;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.quorlite.internal.support.Loggers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The registry of handlers by request kind. Thread-safe. */
 final class RequestSinks {
-    private static final Logger LOG = LoggerFactory.getLogger(RequestSinks.class);
+    private static final Logger LOG = Loggers.getLogger(RequestSinks.class);
 
     private final AtomicReferenceArray<RequestSink> sinks = new AtomicReferenceArray<>(PeerKinds.LIMIT);
 
@@ -32,7 +32,7 @@ final class RequestSinks {
         }
         try {
             sink.accept(request, payload);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             failed(request, kind, e);
         }
     }
@@ -48,7 +48,7 @@ final class RequestSinks {
                 executor.execute(() -> {
                     try {
                         handler.handle(request.fromMemberId(), bytes, request);
-                    } catch (RuntimeException e) {
+                    } catch (Throwable e) {
                         failed(request, kind, e);
                     }
                 });
@@ -58,7 +58,7 @@ final class RequestSinks {
         };
     }
 
-    private static void failed(InboundRequest request, int kind, RuntimeException e) {
+    private static void failed(InboundRequest request, int kind, Throwable e) {
         LOG.error("the handler of peer requests of kind {} failed", kind, e);
         request.fail("the request handler failed: " + e);
     }

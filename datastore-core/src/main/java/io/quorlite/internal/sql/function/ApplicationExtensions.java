@@ -68,7 +68,7 @@ public final class ApplicationExtensions implements SqlExtensions {
         Object result;
         try {
             result = function.body().call(Arrays.<@Nullable Object>asList(arguments));
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             throw SqlFailure.refused("the application's function " + function.name() + " failed: " + e);
         }
         if (result == null
