@@ -121,6 +121,7 @@ final class Node implements AutoCloseable {
                 frontEnd == null
                         ? Datastore.open(datastore(settings, folder, security))
                         : frontEnd.openStore(settings.datastore()));
+        StatusSource.publishStarting(store.membership());
         AgentLogging.setOrigin(settings.name(), NodeRecord.hex(store.status().clusterId()));
         UpgradeCleanup.deleteOnFinalize(store, folder);
         register(components, RunFiles.create(folder));
@@ -142,6 +143,7 @@ final class Node implements AutoCloseable {
             frontEnd.serveDefragmentation(defragmentation::defragmentLocally);
         }
         EtcdServer server = register(components, ClientPorts.start(local, settings, folder, security, frontEnd));
+        status.serving();
         UsageSettings.of(configuration).applyTo(server.usage());
         Admissions admissions = security == null ? null : security.admissions(store);
         TraceSettings.of(configuration)

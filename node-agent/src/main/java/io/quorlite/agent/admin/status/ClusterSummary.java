@@ -79,9 +79,15 @@ final class ClusterSummary {
     }
 
     /** The result of querying a member's status: the status, the reason why the query failed, or both if the
-     * status came over the peer connection instead. */
-    record MemberResponse(@Nullable NodeStatus status, String failure) {
+     * status came over the peer connection instead.
+     *
+     * @param witness the name of a member that reaches the queried member although this node does not; otherwise empty */
+    record MemberResponse(@Nullable NodeStatus status, String failure, String witness) {
         static final MemberResponse NOT_ASKED = new MemberResponse(null, "");
+
+        MemberResponse(@Nullable NodeStatus status, String failure) {
+            this(status, failure, "");
+        }
 
         static MemberResponse of(NodeStatus status) {
             return new MemberResponse(status, "");
@@ -166,7 +172,7 @@ final class ClusterSummary {
                         members,
                         quorum,
                         alarms,
-                        partial.cause(),
+                        partial.cause() != null ? partial.cause() : PartialFailures.cutLink(local, members, responses),
                         leader != null,
                         DiskSpaceWarnings.degraded(responses.values()),
                         local,

@@ -1,10 +1,12 @@
 package io.quorlite.agent.admin.status;
 
+import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.api.NodeStatus.Impaired;
 import io.quorlite.replication.Impairment.Kind;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,21 @@ final class PartialFailures {
                 .map(Impaired::message)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Returns advice for the first member that appears to be down but that another member reaches, or null. */
+    static @Nullable String cutLink(
+            NodeStatus local, List<MemberStatus> members, Map<Long, ClusterSummary.MemberResponse> responses) {
+        for (MemberStatus member : members) {
+            var response = responses.get(Long.parseUnsignedLong(member.id(), 16));
+            if (member.state().equals("down")
+                    && response != null
+                    && !response.witness().isEmpty()) {
+                return member.name() + " runs and responds to " + response.witness() + ", but not to " + local.name()
+                        + ". Check the network between " + local.name() + " and " + member.name();
+            }
+        }
+        return null;
     }
 
     private boolean isRunning(@Nullable String id) {

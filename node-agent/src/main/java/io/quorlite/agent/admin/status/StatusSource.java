@@ -15,6 +15,7 @@ import io.quorlite.agent.observe.activity.SpaceSurvey;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.http.Json;
+import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreStatus;
@@ -66,17 +67,21 @@ public final class StatusSource implements AutoCloseable {
     private final LocalNode node;
     private final @Nullable PeerQuery peerQuery;
     private final SpaceSurvey space;
+    private final Witnesses witnesses;
     private final ExecutorService callers = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("status"));
     private final ExecutorService responder = Executors.newFixedThreadPool(2, DaemonThreads.named("status-reply"));
     private volatile Supplier<@Nullable Fsyncs> fsyncs = () -> null;
+    private volatile boolean serving;
 
     /** Queries another member's status through its peer port. Blocks. */
     public interface PeerQuery {
         NodeStatus statusOf(Member member) throws IOException;
     }
 
+    /** Creates the source of a node that already serves clients. */
     public StatusSource(LocalNode node) {
         this(node, null);
+        serving = true;
     }
 
     /** @param peerQuery queries other members through their peer ports; null to use their admin APIs instead */
@@ -84,7 +89,21 @@ public final class StatusSource implements AutoCloseable {
         this.node = node;
         this.peerQuery = peerQuery;
         this.space = new SpaceSurvey(node.store());
+        this.witnesses =
+                new Witnesses(node.members(), node.store().recentReplication().memberId());
+        witnesses.serve();
         node.members().publishStatus(NodeStatus.KIND, this::forPeer);
+    }
+
+    /** Makes peers' queries fail until a source is created. A member that publishes no status counts as healthy. */
+    public static void publishStarting(ClusterMembers members) {
+        members.publishStatus(
+                NodeStatus.KIND, () -> CompletableFuture.failedFuture(new IOException("the node is starting")));
+    }
+
+    /** Records that the client ports are open. Until then, the node does not report itself as ready. */
+    public void serving() {
+        serving = true;
     }
 
     /** Collects this node's status for a peer, whose request may arrive while the node stops. Does not block. */
@@ -112,7 +131,7 @@ public final class StatusSource implements AutoCloseable {
                         ProcessHandle.current().pid()),
                 new NodeStatus.Raft(
                         replication.role().name().toLowerCase(Locale.ROOT),
-                        isReady(),
+                        serving && isReady(),
                         replication.leaderId() == 0 ? null : NodeRecord.hex(replication.leaderId()),
                         replication.term()),
                 new NodeStatus.Position(
@@ -209,7 +228,8 @@ public final class StatusSource implements AutoCloseable {
                                 .completeOnTimeout(
                                         ClusterSummary.MemberResponse.failed("timeout"),
                                         OVERALL_TIMEOUT.toMillis(),
-                                        TimeUnit.MILLISECONDS));
+                                        TimeUnit.MILLISECONDS)
+                                .thenCompose(response -> withWitness(member, response)));
             }
         }
         pending.forEach((id, response) -> responses.put(id, response.join()));
@@ -222,6 +242,19 @@ public final class StatusSource implements AutoCloseable {
                 .withWarnings(spaceWarnings(local))
                 .withWarnings(ExternalCertificateReport.warnings(node.records(), now))
                 .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
+    }
+
+    private CompletableFuture<ClusterSummary.MemberResponse> withWitness(
+            Member member, ClusterSummary.MemberResponse response) {
+        if (response.status() != null || response.failure().isEmpty()) {
+            return CompletableFuture.completedFuture(response);
+        }
+        return witnesses
+                .of(member.id())
+                .thenApply(found -> found.isEmpty()
+                        ? response
+                        : new ClusterSummary.MemberResponse(
+                                null, response.failure(), found.get(0).name()));
     }
 
     /** Returns the survey of storage usage by key prefix. The warnings about a nearly full store use this survey. */

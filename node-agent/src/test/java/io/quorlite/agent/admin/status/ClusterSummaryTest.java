@@ -239,6 +239,18 @@ class ClusterSummaryTest {
     }
 
     @Test
+    void cutLinkIsNotReportedAsStoppedNode() {
+        voters(3);
+        heard(3, 4_000L);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, new MemberResponse(null, "timeout", "n2"));
+
+        assertThat(summary(1, 1).degraded())
+                .isEqualTo("n3 runs and responds to n2, but not to n1. Check the network between n1 and n3");
+    }
+
+    @Test
     void downVoterDegradesClusterAndSuggestsRemedy() {
         voters(3);
         heard(3, 4_000L);

@@ -14,6 +14,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,6 +71,17 @@ class StatusSourceTest {
             new StatusSource(node).close();
 
             assertThat(((MemoryMembers) node.members()).publishedStatus()).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void isNotReadyBeforeTheClientPortsAreOpen() throws Exception {
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder));
+                StatusSource status = new StatusSource(node(store, "127.0.0.1:1"), null)) {
+            store.checkLinearizable().get();
+            assertThat(status.local().ready()).isFalse();
+            status.serving();
+            Polling.await("readiness", () -> status.local().ready());
         }
     }
 
