@@ -30,8 +30,9 @@ final class ScaleDown {
      */
     List<Long> due(int count, Set<Long> surplus, LongPredicate unreachable, long nowNanos) {
         if (count != declared) {
+            // The number that a member reads at its start may be outdated, and a raised number removes no member.
+            surplusAtChange = count < declared ? Set.copyOf(surplus) : Set.of();
             declared = count;
-            surplusAtChange = Set.copyOf(surplus);
         }
         List<Long> gone = surplus.stream().filter(unreachable::test).sorted().toList();
         unreachableSince.keySet().retainAll(gone);

@@ -30,4 +30,12 @@ class ScaleDownTest {
         assertThat(scaleDown.due(3, SURPLUS, id -> true, ScaleDown.GRACE_OF_NEWER.toNanos()))
                 .containsExactly(4L, 5L);
     }
+
+    @Test
+    void distrustsTheNumberThatItReadsAtStartup() {
+        assertThat(scaleDown.due(3, SURPLUS, id -> true, 0)).isEmpty();
+        assertThat(scaleDown.due(3, SURPLUS, id -> true, 10 * GRACE)).isEmpty();
+        assertThat(scaleDown.due(3, SURPLUS, id -> true, ScaleDown.GRACE_OF_NEWER.toNanos()))
+                .containsExactly(4L, 5L);
+    }
 }
