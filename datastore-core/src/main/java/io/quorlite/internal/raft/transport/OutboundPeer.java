@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.quorlite.internal.support.EventLoops;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The outbound connection to one member, which is redialed with a backoff after a failure. Its state is confined to one
@@ -32,7 +32,7 @@ final class OutboundPeer implements PeerConnection.Owner {
     /** The timeout of a TCP connect, unless earlier connects have timed out. */
     private static final int CONNECT_TIMEOUT_MILLIS = 500;
 
-    private static final Logger LOG = LoggerFactory.getLogger(OutboundPeer.class);
+    private static final Logger LOG = Loggers.getLogger(OutboundPeer.class);
 
     /** A connection that lasted longer than this is considered stable, and its loss resets the reconnect backoff. */
     private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -182,6 +182,7 @@ final class OutboundPeer implements PeerConnection.Owner {
         if (state != State.DIALING) {
             return;
         }
+        segments.dialing(resolved.getAddress());
         CompletableFuture<PeerConnection> outcome = new CompletableFuture<>();
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)

@@ -2,6 +2,7 @@ package io.quorlite.internal.raft.transport;
 
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.unix.IntegerUnixChannelOption;
+import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -28,6 +29,11 @@ final class SegmentSize {
     /** @param supported whether the transport can set {@link #OPTION} */
     SegmentSize(boolean supported) {
         this.supported = supported;
+    }
+
+    /** Records the address of the next attempt. No packet is too large for loopback, so a timeout there is a pause. */
+    void dialing(InetAddress peer) {
+        small &= !peer.isLoopbackAddress();
     }
 
     boolean isSmall() {

@@ -2,6 +2,7 @@ package io.quorlite.internal.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +30,14 @@ class SegmentSizeTest {
     void returnsToFullSegmentsIfSmallOnesHangToo() {
         segments.hung();
         segments.hung();
+
+        assertThat(segments.isSmall()).isFalse();
+    }
+
+    @Test
+    void neverUsesSmallSegmentsOnLoopback() {
+        segments.hung();
+        segments.dialing(InetAddress.getLoopbackAddress());
 
         assertThat(segments.isSmall()).isFalse();
     }
