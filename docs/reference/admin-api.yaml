@@ -1769,7 +1769,7 @@ components:
         kind:
           type: string
           description: >-
-            `disk_stalled`, `apply_stalled`, `commit_stalled`, `port_blocked`, `peer_unreachable` or `history_conflict`.
+            `disk_stalled`, `apply_stalled`, `commit_stalled`, `stuck`, `port_blocked`, `peer_unreachable` or `history_conflict`.
             Later releases may add kinds.
         peerId:
           type: string

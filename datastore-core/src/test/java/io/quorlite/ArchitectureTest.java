@@ -12,6 +12,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -206,6 +207,39 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching("io\\.quorlite\\.sofajraft\\.(core|storage\\.impl|rpc\\.impl)\\.(?!State$).*");
+
+    @ArchTest
+    static final ArchRule onlyOneRaftClassUsesReflection = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.internal.raft..")
+            .and()
+            .doNotHaveSimpleName("EngineInternals")
+            .should()
+            .callMethodWhere(target(nameMatching("privateLookupIn|setAccessible|getDeclared.*")));
+
+    @ArchTest
+    static final ArchRule onlyTheLeadershipLoopTransfersLeadership = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.quorlite.internal.raft.leadership")
+            .should()
+            .accessTargetWhere(
+                    JavaAccess.Predicates.target(nameMatching("transferLeadershipTo|requestElection|pauseProposals")));
+
+    /** These classes pass on a request of the application or an operator. Other components publish their fitness. */
+    @ArchTest
+    static final ArchRule componentsDoNotRequestTransfers = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(Datastore|MembershipRequestHandler|Handover|RaftReplication|RaftMember)")
+            .should()
+            .accessTargetWhere(JavaAccess.Predicates.target(nameMatching("transferLeadership")));
+
+    @ArchTest
+    static final ArchRule logsOnlyThroughTheQueue = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(Loggers|LogQueue)")
+            .should()
+            .dependOnClassesThat()
+            .haveFullyQualifiedName("org.slf4j.LoggerFactory");
 
     @ArchTest
     static final ArchRule onlyTheStoresUseSqlite = noClasses()

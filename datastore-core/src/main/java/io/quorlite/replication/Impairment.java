@@ -13,7 +13,7 @@ import java.time.Duration;
 public record Impairment(Kind kind, long peerId, Duration age, String description) {
     /** The kinds of partial failure. Later releases may add more. */
     public enum Kind {
-        /** A write or sync of the Raft log or the vote file has not returned. */
+        /** A write or sync of the Raft log or the vote file has not returned, or has been queued too long. */
         DISK_STALLED,
         /** Applying a batch of committed entries has not finished. */
         APPLY_STALLED,
@@ -30,11 +30,13 @@ public record Impairment(Kind kind, long peerId, Duration age, String descriptio
          * This member rejects the peer, because the two have recorded different IDs for some member's Raft directory,
          * for example after that member lost its volume.
          */
-        HISTORY_CONFLICT;
+        HISTORY_CONFLICT,
+        /** A Raft thread has been blocked for a minute, although the disk responds. The member needs a restart. */
+        STUCK;
 
         /** Returns whether an impairment of this kind keeps the member from completing writes. */
         public boolean isStall() {
-            return this == DISK_STALLED || this == APPLY_STALLED || this == COMMIT_STALLED;
+            return this == DISK_STALLED || this == APPLY_STALLED || this == COMMIT_STALLED || this == STUCK;
         }
     }
 }

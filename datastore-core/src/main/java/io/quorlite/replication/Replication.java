@@ -82,6 +82,11 @@ public interface Replication extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns the IDs of the voters with a recently stalled disk or apply thread. Only the leader knows all of them. */
+    default Set<Long> stalledVoters() {
+        return Set.of();
+    }
+
     /**
      * Returns whether bulk data is moving between this member and another. A large proposal that takes long is then
      * probably making progress on a slow link, and proposing it again would only delay it.

@@ -85,7 +85,7 @@ public record HealthParts(
 
     /**
      * Reacts to the disk becoming full, or no longer full. While the disk is full, the member keeps SQLite's WAL small.
-     * When it becomes full, the member also compacts the Raft log and, if it is the leader, transfers leadership.
+     * When it becomes full, the member also compacts the Raft log.
      */
     private static void diskFullChanged(boolean full, StoreState state, Replication replication, NodeFailure failure) {
         try {
@@ -98,10 +98,6 @@ public record HealthParts(
         }
         if (full) {
             var unusedCompaction = replication.compactLog(); // best effort; keeps entries that are still needed
-            if (replication.status().isLeader()) {
-                // A leader with a full disk blocks the cluster's writes, and another member may have free space.
-                var unusedHandover = replication.transferLeadership(0);
-            }
         }
     }
 

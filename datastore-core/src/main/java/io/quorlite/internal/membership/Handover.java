@@ -1,6 +1,7 @@
 package io.quorlite.internal.membership;
 
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.ClusterRecords;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replication;
@@ -14,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Hands over a member's duties before it stops: first leadership, then its voter role if another member can take it.
@@ -22,9 +22,8 @@ import org.slf4j.LoggerFactory;
  * next start. Thread-safe; no method blocks.
  */
 public final class Handover {
-    private static final Logger log = LoggerFactory.getLogger(Handover.class);
+    private static final Logger log = Loggers.getLogger(Handover.class);
     private static final long POLL_MILLIS = 50;
-    private static final int TRANSFERS_MAX = 3;
 
     private final String name;
     private final long memberId;
@@ -69,7 +68,7 @@ public final class Handover {
     public CompletableFuture<Void> begin(Duration timeout) {
         handingOver = true;
         long deadlineNanos = nanoClock.getAsLong() + timeout.toNanos();
-        return handOverLeadership(TRANSFERS_MAX, deadlineNanos)
+        return handOverLeadership(timeout)
                 .thenCompose(done -> handOverVoterRole(deadlineNanos))
                 .exceptionally(failure -> {
                     log.info(
@@ -85,21 +84,21 @@ public final class Handover {
         return handingOver;
     }
 
-    private CompletableFuture<Void> handOverLeadership(int attempts, long deadlineNanos) {
+    private CompletableFuture<Void> handOverLeadership(Duration timeout) {
         boolean alone = members().stream().noneMatch(m -> !m.learner() && m.id() != memberId);
-        if (!replication.status().isLeader() || alone || attempts == 0 || isOver(deadlineNanos)) {
+        if (!replication.status().isLeader() || alone) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        replication.transferLeadership(0).whenComplete((transferred, failure) -> {
-            if (failure == null) {
-                done.complete(null);
-            } else {
-                log.info("{} could not transfer leadership: {}", name, Reason.of(failure));
-                later(done, () -> handOverLeadership(attempts - 1, deadlineNanos));
-            }
+        CompletableFuture<Void> done = replication.transferLeadership(0).exceptionally(failure -> {
+            log.info("{} could not transfer leadership: {}", name, Reason.of(failure));
+            return null;
         });
-        return done;
+        try {
+            var expiry = timer.schedule(() -> done.complete(null), timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return done.thenRun(() -> expiry.cancel(false));
+        } catch (RejectedExecutionException closing) {
+            return done;
+        }
     }
 
     private CompletableFuture<Void> handOverVoterRole(long deadlineNanos) {

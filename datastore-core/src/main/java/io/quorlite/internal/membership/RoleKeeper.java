@@ -1,8 +1,8 @@
 package io.quorlite.internal.membership;
 
-import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.RoleChange;
 import io.quorlite.internal.membership.roles.RolePlanner;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.ClusterRecords;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.Replication;
@@ -12,7 +12,6 @@ import io.quorlite.roles.RoleTargets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,7 +21,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages member roles while this member is the leader. It periodically asks the {@link RolePlanner} for the next
@@ -51,7 +49,7 @@ public final class RoleKeeper {
      */
     private static final long PLANNER = 0;
 
-    private static final Logger log = LoggerFactory.getLogger(RoleKeeper.class);
+    private static final Logger log = Loggers.getLogger(RoleKeeper.class);
 
     /** The backoff of a member whose role change failed: when it ends, and how long the next backoff lasts. */
     private record Backoff(long untilMillis, long nextMillis) {}
@@ -185,21 +183,12 @@ public final class RoleKeeper {
     }
 
     /**
-     * Starts the next role change or leadership transfer and returns its future, or returns null if none is needed now.
+     * Starts the next role change and returns its future, or returns null if none is needed now.
      */
     private @Nullable CompletableFuture<?> next(RoleTargets targets) {
         List<RoleMember> members = RolePlanner.withPreference(
                 view.members().stream().map(this::adjustedForPlanning).toList(), attributes::rankOf);
-        OptionalLong successor = RolePlanner.successor(members);
-        if (successor.isPresent() && !isBackedOff(successor.getAsLong())) {
-            long id = successor.getAsLong();
-            boolean ranked = members.stream().anyMatch(m -> attributes.rankOf(m.id()) != Rank.ORDINARY);
-            log.info(
-                    "{} is transferring leadership to {} because it should not remain the leader",
-                    name,
-                    ranked ? "the best voter by the leader preference" : view.nameOf(id));
-            return tracked(id, replication.transferLeadership(ranked ? 0 : id));
-        }
+
         RoleChange change = RolePlanner.next(members, targets).orElse(null);
         if (change == null || isBackedOff(change.memberId())) {
             return null;

@@ -9,6 +9,7 @@ import io.quorlite.roles.Role;
 import io.quorlite.roles.RoleMember;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -73,10 +74,13 @@ public final class RoleView {
         TreeMap<Long, MemberProgress> progressById = new TreeMap<>();
         progress.forEach(each -> progressById.put(each.memberId(), each));
         goals.keySet().retainAll(configured.stream().map(Member::id).toList());
+        Set<Long> stalled = replication.stalledVoters();
         for (Member member : configured) {
             MemberProgress known =
                     progressById.getOrDefault(member.id(), new MemberProgress(member.id(), 0, Long.MAX_VALUE, false));
-            members.put(member.id(), roleMember(member, known, status, respondedWithinMillis));
+            members.put(
+                    member.id(),
+                    roleMember(member, known, status, respondedWithinMillis, stalled.contains(member.id())));
         }
         return new ArrayList<>(members.values());
     }
@@ -91,7 +95,11 @@ public final class RoleView {
     }
 
     private RoleMember roleMember(
-            Member member, MemberProgress progress, ReplicationStatus status, long respondedWithinMillis) {
+            Member member,
+            MemberProgress progress,
+            ReplicationStatus status,
+            long respondedWithinMillis,
+            boolean stalled) {
         MemberAttributes attributes = records.of(member.id());
         boolean leader = member.id() == status.memberId();
         return new RoleMember(
@@ -100,7 +108,7 @@ public final class RoleView {
                 attributes.wish(),
                 leader,
                 leader || progress.silentMillis() <= respondedWithinMillis,
-                leader || hasCaughtUp(progress, attributes.joining(), status),
+                !stalled && (leader || hasCaughtUp(progress, attributes.joining(), status)),
                 attributes.joining(),
                 attributes.draining() || attributes.stopping(),
                 attributes.failureDomain(),

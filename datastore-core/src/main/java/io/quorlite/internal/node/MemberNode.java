@@ -41,6 +41,8 @@ import io.quorlite.internal.storage.disk.FullDisk;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
 import io.quorlite.internal.storage.sqlite.SqliteVersion;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.LogQueue;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.watch.WatchHub;
 import io.quorlite.internal.watch.WatchLimits;
 import io.quorlite.members.ClusterVersion;
@@ -58,11 +60,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A running member. The only place where the components are wired together, started and stopped. Thread-safe. */
 public final class MemberNode implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(MemberNode.class);
+    private static final Logger log = Loggers.getLogger(MemberNode.class);
 
     /** How long a closing member waits for in-flight proposals to complete. */
     private static final Duration DRAIN_MAX = Duration.ofSeconds(1);
@@ -137,6 +138,7 @@ public final class MemberNode implements AutoCloseable {
     }
 
     private static IOException failed(DatastoreConfig config, IOException failure) {
+        LogQueue.flush();
         return FullDisk.explain(config.directory(), failure) instanceof IOException named ? named : failure;
     }
 
@@ -300,6 +302,8 @@ public final class MemberNode implements AutoCloseable {
         });
         records.listen(this::versionMayHaveChanged);
         sql.replicas().begin();
+        MemberCandidacy candidacy = new MemberCandidacy(this);
+        logParts.replication().publishCandidacy(candidacy::current);
         logParts.replication().start(replica);
         integrity.awaitIntact();
         records.listen(group.roleKeeper()::wake);
@@ -307,7 +311,7 @@ public final class MemberNode implements AutoCloseable {
         records.listen(group.former()::changed);
         progress.every(config.watchProgressInterval());
         PeriodicFlush flush = new PeriodicFlush(state, threads.maintenance(), failure);
-        PeriodicMemberTasks.begin(this, sql, tokens, flush, threads.timer(), failure);
+        PeriodicMemberTasks.begin(this, sql, tokens, flush, candidacy, threads.timer(), failure);
         sweep.wake(); // resume deleting compacted rows if the previous run did not finish
         backups.preRestoreData().convertInBackground(); // resume saving the data that a restore replaced as a backup
         log.info(
@@ -343,8 +347,11 @@ public final class MemberNode implements AutoCloseable {
      */
     private void versionMayHaveChanged() {
         try {
-            version.changed();
-            version.require();
+            try {
+                version.changed();
+            } finally {
+                version.require(); // even if a listener of the application has thrown
+            }
         } catch (VersionSkewException e) {
             failure.accept(e);
         }
@@ -541,6 +548,7 @@ public final class MemberNode implements AutoCloseable {
         } else {
             closeFailure = failures.get(0);
         }
+        LogQueue.flush();
     }
 
     private void completeTerminated() {

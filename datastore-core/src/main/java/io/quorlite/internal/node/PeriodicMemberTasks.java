@@ -9,16 +9,12 @@ import io.quorlite.internal.kv.lease.LeaseKeeper;
 import io.quorlite.internal.kv.proposal.LogParts;
 import io.quorlite.internal.kv.state.AuthTokens;
 import io.quorlite.internal.kv.state.PeriodicFlush;
-import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.membership.RoleKeeper;
-import io.quorlite.internal.membership.UpgradeLease;
 import io.quorlite.internal.membership.VersionKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
-import io.quorlite.internal.membership.group.LeaderPreference;
 import io.quorlite.internal.sql.replication.SqlRebuild;
 import io.quorlite.internal.sql.routing.LeaderSessions;
 import io.quorlite.members.Alarm;
-import io.quorlite.replication.ReplicationStatus;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
@@ -53,12 +49,6 @@ final class PeriodicMemberTasks {
     /** The interval between checks for backup downloads that have stalled. */
     private static final long STALLED_DOWNLOADS_MILLIS = 10_000;
 
-    /**
-     * The number of committed but unapplied entries above which leadership is not transferred to a member, even if it
-     * is the preferred leader.
-     */
-    private static final long LEADER_APPLY_LAG_MAX = 1_000;
-
     private final LogParts log;
     private final HealthParts health;
     private final GroupParts group;
@@ -85,6 +75,7 @@ final class PeriodicMemberTasks {
             SqlParts sql,
             AuthTokens tokens,
             PeriodicFlush flush,
+            MemberCandidacy candidacy,
             ScheduledExecutorService timer,
             Consumer<Throwable> fatal) {
         PeriodicMemberTasks tasks = new PeriodicMemberTasks(node, fatal);
@@ -92,8 +83,7 @@ final class PeriodicMemberTasks {
         schedule.every(TICK_MILLIS, tasks::tick);
         schedule.every(LeaseKeeper.TICK_MILLIS, tasks::expireLeases);
         schedule.every(RoleKeeper.TICK_MILLIS, node.group()::poll);
-        schedule.every(
-                LeaderPreference.TICK_MILLIS, () -> node.group().preference().tick(() -> canLead(node)));
+        schedule.every(MemberCandidacy.TICK_MILLIS, candidacy::tick);
         schedule.every(ANNOUNCE_MILLIS, tasks::announce);
         schedule.every(FULL_DISKS_MILLIS, node.health().fullDisks()::tick);
         schedule.every(IndexQuota.TICK_MILLIS, node.health().index()::tick);
@@ -111,24 +101,6 @@ final class PeriodicMemberTasks {
         schedule.every(ABANDONED_RESTORE_MILLIS, node.backups().abandoned()::tick);
         schedule.every(PeriodicFlush.TICK_MILLIS, flush::tick);
         schedule.start(timer);
-    }
-
-    /**
-     * Returns whether this member is fit to receive leadership. It is not if it lags in applying entries, has a full
-     * disk, needs a repair or is being upgraded: it would then respond slowly, or transfer leadership again.
-     */
-    private static boolean canLead(MemberNode node) {
-        ReplicationStatus status = node.log().status();
-        Lease upgrade = node.state().leases().find(UpgradeLease.ID);
-        return status.commitIndex() - node.log().applied().get() <= LEADER_APPLY_LAG_MAX
-                && !node.health().disk().status().isFull()
-                && !node.integrity().isCorrupt()
-                && !node.sql().rebuild().isNeeded()
-                && (upgrade == null
-                        || !UpgradeLease.isHeldFor(
-                                status.memberId(),
-                                upgrade.ttlSeconds(),
-                                node.replication().members()));
     }
 
     private void tick() {

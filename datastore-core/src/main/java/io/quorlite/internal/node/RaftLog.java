@@ -47,10 +47,17 @@ public final class RaftLog {
     public static Replication create(
             DatastoreConfig config, MemberIdentity identity, DataDirectory directory, @Nullable PeerPort port)
             throws IOException {
+        return new RaftReplication(
+                settings(config, identity, directory).port(port).build());
+    }
+
+    /** Returns the Raft settings that follow from a member's configuration. */
+    public static RaftConfig.Builder settings(DatastoreConfig config, MemberIdentity identity, DataDirectory directory)
+            throws IOException {
         Member named = identity.self();
         Member self = new Member(named.id(), named.name(), named.peerAddress(), false, config.clientUrls());
         DatastoreConfig.PeerSecurity security = config.peerSecurity();
-        return new RaftReplication(RaftConfig.builder(directory.raft(), identity.clusterId(), self)
+        return RaftConfig.builder(directory.raft(), identity.clusterId(), self)
                 .staging(directory.staging())
                 .initialMembers(identity.initialMembers().stream()
                         .map(member -> member.id() == self.id() ? as(member.learner(), self) : member)
@@ -58,7 +65,6 @@ public final class RaftLog {
                 .networked(identity.networked())
                 .listen(listen(config.peerListen(), self))
                 .security(security == null ? null : new RaftConfig.Security(security.identity(), security.check()))
-                .port(port)
                 .electionTimeout(config.electionTimeout())
                 .forwardTimeout(config.requestTimeout())
                 .logSegmentBytes(
@@ -73,8 +79,7 @@ public final class RaftLog {
                 // other's entries, whatever request limits they have.
                 .peerEntryBytesMax(ENTRY_OVERHEAD_BYTES
                         + Proposer.ENTRY_BYTES_MAX
-                        + HeapLimits.ofThisProcess().requestBytes())
-                .build());
+                        + HeapLimits.ofThisProcess().requestBytes());
     }
 
     /**

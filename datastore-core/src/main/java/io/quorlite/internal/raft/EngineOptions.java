@@ -9,7 +9,8 @@ import io.quorlite.sofajraft.option.ReadOnlyOption;
 
 /** Sets SOFAJRaft's options. Comments mark the options that Raft's safety depends on. */
 final class EngineOptions {
-    private static final long LOG_MEMORY_BYTES_MAX = 64L << 20;
+    /** An upper limit of the bytes that SOFAJRaft counts for a log entry in memory, in addition to its data. */
+    private static final long ENTRY_OVERHEAD_BYTES = 512;
 
     /**
      * The InstallSnapshot RPC timeout, in election timeouts. After it the leader resends the request, which tells a
@@ -38,7 +39,7 @@ final class EngineOptions {
         int electionMillis = (int) config.electionTimeout().toMillis();
         options.setInitialConf(initial);
         options.setElectionTimeoutMs(electionMillis);
-        options.setRaftOptions(raft(electionMillis));
+        options.setRaftOptions(raft(config, electionMillis));
         options.setApplyTaskMode(ApplyTaskMode.NonBlocking); // reject proposals when the queue is full
         options.setDisableCli(true); // safety: all membership changes must go through our checks
         // no timer: the class Snapshots triggers snapshots by the number of applied entries
@@ -58,7 +59,7 @@ final class EngineOptions {
         options.setRpcInstallSnapshotTimeout(INSTALL_SNAPSHOT_TIMEOUTS * electionMillis);
     }
 
-    private static RaftOptions raft(int electionMillis) {
+    private static RaftOptions raft(RaftConfig config, int electionMillis) {
         RaftOptions raft = new RaftOptions();
         raft.setSync(true); // needed for Raft safety; our log store always syncs anyway
         raft.setSyncMeta(true); // needed for Raft safety; our vote store always syncs anyway
@@ -68,8 +69,10 @@ final class EngineOptions {
         raft.setEnableLogEntryChecksum(false); // our log store has CRC-32C per record
         raft.setMaxElectionDelayMs(electionMillis);
         raft.setElectionHeartbeatFactor(HEARTBEATS);
-        raft.setMaxLogsInMemoryBytes(LOG_MEMORY_BYTES_MAX); // unbounded by default
-        raft.setDisruptorBufferSize(1_024);
+        // Uncommitted entries alone must never reach this limit. The member would reject the next leader's entries,
+        // although only those entries can commit or truncate the uncommitted ones.
+        raft.setMaxLogsInMemoryBytes(config.inFlightBytesMax() + ENTRY_OVERHEAD_BYTES * config.inFlightEntriesMax());
+        raft.setDisruptorBufferSize(config.ringSlots());
         raft.setApplyBatch(128);
         raft.setMaxEntriesSize(1_024);
         raft.setMaxBodySize(512 << 10);

@@ -117,7 +117,7 @@ final class LeaderRounds {
             } else if (!view.ready()) {
                 retry();
             } else if (membersChanging.getAsBoolean()) {
-                EngineNode.propose(engine.node(), new Task(ByteBuffer.allocate(0), new BarrierEntry(), term));
+                engine.propose(new Task(ByteBuffer.allocate(0), new BarrierEntry(), term));
             } else {
                 sendHeartbeats();
             }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.sofajraft.JRaftServiceFactory;
 import io.quorlite.sofajraft.entity.codec.LogEntryCodecFactory;
 import io.quorlite.sofajraft.entity.codec.v2.LogEntryV2CodecFactory;
@@ -13,9 +14,11 @@ import io.quorlite.sofajraft.storage.SnapshotStorage;
  * Supplies a SOFAJRaft node with stores that are already open, so that errors in opening them are reported before
  * SOFAJRaft starts.
  */
-record NodeStorage(LogStorage log, RaftMetaStorage votes, SnapshotStorage snapshots) implements JRaftServiceFactory {
+record NodeStorage(EngineNode engine, LogStorage log, RaftMetaStorage votes, SnapshotStorage snapshots)
+        implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
+        engine.installApplyRing();
         return log;
     }
 

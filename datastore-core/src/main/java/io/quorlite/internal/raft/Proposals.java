@@ -3,7 +3,7 @@ package io.quorlite.internal.raft;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.quorlite.internal.raft.ForwardedProposals.Forwarded;
-import io.quorlite.internal.raft.jraft.DirectAppends;
+import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.jraft.ProposalRejection;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.PeerResponse;
@@ -19,7 +19,6 @@ import io.quorlite.replication.ProposalListener;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Closure;
-import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.entity.Task;
 import java.nio.ByteBuffer;
@@ -45,7 +44,7 @@ final class Proposals {
         void unknown(ReplicationException reason);
     }
 
-    private final DirectAppends appends;
+    private final EngineNode engine;
     private final ForwardedProposals forwarded = new ForwardedProposals(this::release);
     private final Leadership leadership;
     private final @Nullable PeerTransport transport;
@@ -56,8 +55,8 @@ final class Proposals {
     private int entries; // the number of in-flight proposals; guarded by this, as is the field bytes
     private long bytes;
 
-    Proposals(Node node, Leadership leadership, @Nullable PeerTransport transport, RaftConfig config) {
-        this.appends = new DirectAppends(node, transport == null ? null : transport.eventLoop());
+    Proposals(EngineNode engine, Leadership leadership, @Nullable PeerTransport transport, RaftConfig config) {
+        this.engine = engine;
         this.leadership = leadership;
         this.transport = transport;
         this.forwardTimeout = config.forwardTimeout();
@@ -120,7 +119,7 @@ final class Proposals {
             completion.refused(overloaded());
             return;
         }
-        appends.propose(new Task(ByteBuffer.wrap(entry), new AppendClosure(completion, entry.length), term));
+        engine.proposeDirectly(new Task(ByteBuffer.wrap(entry), new AppendClosure(completion, entry.length), term));
     }
 
     private void forward(PeerTransport to, byte[] entry, ProposalListener listener, Leadership.View leader) {

@@ -3,7 +3,6 @@ package io.quorlite.internal.raft;
 import io.quorlite.counts.Durations;
 import io.quorlite.counts.PeerCounts;
 import io.quorlite.internal.membership.roles.Candidacy;
-import io.quorlite.internal.membership.roles.HandoverPlanner.Report;
 import io.quorlite.internal.raft.jraft.CommitNotifier;
 import io.quorlite.internal.raft.jraft.ElectionBackoff;
 import io.quorlite.internal.raft.jraft.EngineNode;
@@ -11,11 +10,13 @@ import io.quorlite.internal.raft.jraft.NettyRpcServer;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.jraft.QuorliteNodeOptions;
 import io.quorlite.internal.raft.jraft.VotingPolicy;
+import io.quorlite.internal.raft.leadership.LeaderParts;
+import io.quorlite.internal.raft.leadership.LeadershipLoop;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.raft.log.VoteStore;
+import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.membership.Incarnations;
 import io.quorlite.internal.raft.membership.LeaderFailureDetector;
-import io.quorlite.internal.raft.membership.LeadershipTransfers;
 import io.quorlite.internal.raft.membership.MemberChanges;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.membership.Membership;
@@ -29,9 +30,7 @@ import io.quorlite.internal.raft.snapshot.SnapshotStore;
 import io.quorlite.internal.raft.snapshot.SnapshotUri;
 import io.quorlite.internal.raft.snapshot.Snapshots;
 import io.quorlite.internal.raft.stall.LinkMonitor;
-import io.quorlite.internal.raft.stall.StallHandover;
 import io.quorlite.internal.raft.stall.StallMonitor;
-import io.quorlite.internal.raft.stall.VoterConditions;
 import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.state.FollowerProgress;
 import io.quorlite.internal.raft.state.Leadership;
@@ -43,6 +42,8 @@ import io.quorlite.internal.raft.transport.PeerListener;
 import io.quorlite.internal.raft.transport.PeerReply;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Futures;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
@@ -58,11 +59,14 @@ import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.core.State;
 import io.quorlite.sofajraft.entity.PeerId;
 import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
+import io.quorlite.sofajraft.protobuf.Message;
+import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.quorlite.sofajraft.util.timer.Timer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -73,13 +77,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One running SOFAJRaft node, wired together with its stores, transport and supporting components. Thread-safe. */
 final class RaftMember {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
-    private static final long TRANSFER_MILLIS_MAX = 1_000;
-    private static final long TRANSFER_PAUSE_MILLIS = 20;
+    private static final Logger LOG = Loggers.getLogger(RaftMember.class);
+    private static final long TRANSFER_MILLIS_MAX = 2_000;
+
     private static final int RPC_THREADS = 4;
     private static final AtomicLong NEXT_LOCAL_GROUP_SUFFIX = new AtomicLong();
 
@@ -91,8 +94,8 @@ final class RaftMember {
     private final @Nullable Network network;
     private final LeaderRequests leaderRequests;
     private final StallMonitor stalls;
-    private final @Nullable StallHandover handover;
-    private final @Nullable PreferenceHandover preference;
+    private final @Nullable LeadershipLoop leadershipLoop;
+    private final AppliedHistory history;
     private final FatalFailures failures;
     private final PeerId self;
     private final ObservedLogStorage log;
@@ -112,7 +115,7 @@ final class RaftMember {
     private final Snapshots snapshots;
     private final FollowerProgress progress;
     private final MemberChanges changes;
-    private final LeadershipTransfers transfers;
+
     private final SnapshotSender snapshotSender;
     private final @Nullable SnapshotReceiver receiver;
     private final ScheduledThreadPoolExecutor timer;
@@ -157,24 +160,29 @@ final class RaftMember {
         this.leadership = new Leadership(this::leadershipChanged);
         this.membership = new Membership(selfId, registry, log, replica, transport, initial);
         this.lostTailPolicy = new LostLogTailPolicy(config.self().name(), log, replica, log.getLastLogIndex());
-        this.backoff = new ElectionBackoff(membership::hasConnectedQuorum, this::mayStand);
+        // On a slow disk, the election timeout expires while a vote is written. Give the candidate time to use that
+        // vote.
+        Duration afterVote = config.electionTimeout().dividedBy(2);
+        this.backoff =
+                new ElectionBackoff(membership::hasConnectedQuorum, () -> mayStand() && votes.isIdleFor(afterVote));
         CommitNotifier notifier = new CommitNotifier(selfId);
         this.options = new QuorliteNodeOptions(transport, backoff, notifier);
         this.progress = new FollowerProgress(
-                selfId, engine, leadership, transport, options.responses(), config.electionTimeout());
+                selfId, engine, leadership, transport, options.responses(), votes::getTerm, config.electionTimeout());
         this.changes = new MemberChanges(engine, leadership, membership, progress, memberWorker);
-        this.proposals = new Proposals(node, leadership, transport, config);
+        this.proposals = new Proposals(engine, leadership, transport, config);
         this.leaderRequests = new LeaderRequests(replica, leadership, transport, config.forwardTimeout());
+        this.history = new AppliedHistory(votes::getTerm, failures::fatal);
         Duration barrierTimeout = config.electionTimeout().multipliedBy(2);
         this.barriers = new ReadBarriers(
                 new LeaderRounds(engine, leadership, changes::inProgress, timer, barrierTimeout),
                 engine.pairs(),
                 leadership,
                 votes::getTerm,
+                history,
                 transport,
                 barrierTimeout);
-        this.transfers = new LeadershipTransfers(
-                node, leadership, membership, progress, selfId, timer, config.electionTimeout());
+
         this.snapshotSender = new SnapshotSender(
                 replica, registry, config.staging(), snapshotSenderThread, snapshotCreatorThread, failures);
         this.receiver = receiver(registry);
@@ -200,7 +208,7 @@ final class RaftMember {
                 config);
         options.setNewestTerm(() -> Math.max(votes.getTerm(), leadership.resignedTerm() + 1));
         EngineOptions.set(options, config, initial);
-        options.setServiceFactory(new NodeStorage(log, votes, store));
+        options.setServiceFactory(new NodeStorage(engine, log, votes, store));
         ReplicaStateMachine stateMachine = new ReplicaStateMachine(
                 replica,
                 leadership,
@@ -211,52 +219,44 @@ final class RaftMember {
                 failures,
                 timer,
                 selfId,
-                node,
+                engine,
+                history,
                 snapshots,
                 proposals);
         options.setFsm(stateMachine);
         this.stalls = new StallMonitor(
                 config,
-                new StallMonitor.Operations(segments.changes(), votes.writes(), stateMachine.batches()),
+                new StallMonitor.Operations(
+                        segments.changes(),
+                        votes.writes(),
+                        stateMachine.batches(),
+                        log::durableLastIndex,
+                        stateMachine::isWaiting),
                 replica,
                 engine,
                 leadership,
                 network == null ? null : new LinkMonitor(network.transport(), membership, network.incarnations()),
                 snapshotWorker);
-        if (transport == null) {
-            this.handover = null;
-            this.preference = null;
-            return;
-        }
-        VoterConditions voters = new VoterConditions(transport, membership);
-        this.handover = new StallHandover(stalls, engine, leadership, membership, transport, votes::getTerm, watchdog);
-        this.preference = new PreferenceHandover(candidacy, voters, engine, leadership, progress, transfers, timer);
-        voters.serve(() -> condition(candidacy.get(), votes.getTerm()));
-    }
-
-    /**
-     * Reports how fit this member is to lead, for a leader that is choosing a voter to transfer leadership to. Does not
-     * block.
-     */
-    private Report condition(Candidacy own, long term) {
-        return new Report(
-                config.self().id(),
-                handover != null && handover.isPrompt(),
-                engine.lastIndex(),
-                own.rank(),
-                own.willing() && membership.hasConnectedQuorum(),
-                transfers.hasYielded(term));
-    }
-
-    private void tickHandovers() {
-        if (handover != null && preference != null) {
-            handover.tick();
-            preference.tick();
-        }
+        this.leadershipLoop = transport == null
+                ? null
+                : new LeadershipLoop(
+                        new LeaderParts(
+                                config,
+                                engine,
+                                leadership,
+                                membership,
+                                progress,
+                                transport,
+                                votes::getTerm,
+                                changes::inProgress),
+                        stalls,
+                        candidacy,
+                        lostTailPolicy::mayStand,
+                        watchdog);
     }
 
     private boolean mayStand() {
-        return lostTailPolicy.mayStand() && (handover == null || handover.mayStand());
+        return leadershipLoop == null ? lostTailPolicy.mayStand() : leadershipLoop.mayStand();
     }
 
     /**
@@ -312,7 +312,7 @@ final class RaftMember {
                             entry -> proposals.propose(entry, RaftReplication.IGNORE_OUTCOME),
                             failures)
                     .start(memberWorker);
-            stalls.start(watchdog, this::tickHandovers);
+            stalls.start(watchdog, leadershipLoop == null ? () -> {} : leadershipLoop::tick);
             watchForRemoval();
         } finally {
             if (!started) {
@@ -335,42 +335,22 @@ final class RaftMember {
         SnapshotReceiver snapshotReceiver =
                 Objects.requireNonNull(receiver, "the snapshot receiver must exist if there is a transport");
         snapshotReceiver.deleteLeftovers(snapshotSenderThread);
-        NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, votingPolicy(), snapshotReceiver);
-        rpc.acceptEntriesWhile(replica::hasRoom);
-        rpc.rejectRequestsWhile(() -> handover != null && handover.isFenced());
+        VotingPolicy voting =
+                new MemberVotingPolicy(engine, leadership, membership, log, lostTailPolicy, backoff, this::mayStand);
+        NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, voting, snapshotReceiver);
+        rpc.admitOnly(this::admits);
         server = rpc;
         peers.start();
         rpc.init(null);
     }
 
-    /**
-     * Creates the rules that restrict this member's votes beyond SOFAJRaft's. In particular, the member denies all
-     * votes until it knows a Raft configuration, because SOFAJRaft would otherwise vote for any candidate.
-     */
-    private VotingPolicy votingPolicy() {
-        return new VotingPolicy() {
-            @Override
-            public boolean mayVoteFor(long lastTerm, long lastIndex) {
-                return membership.known() && lostTailPolicy.mayVoteFor(lastTerm, lastIndex);
-            }
-
-            @Override
-            public boolean mayStand() {
-                return RaftMember.this.mayStand();
-            }
-
-            @Override
-            public boolean leads() {
-                return engine.leadsNow();
-            }
-
-            @Override
-            public boolean grantsPreVoteToUnknown(long candidateId, long lastTerm, long lastIndex) {
-                return leadership.view().leaderId() == 0
-                        && !membership.isNewestVoter(candidateId)
-                        && log.endsBefore(lastTerm, lastIndex);
-            }
-        };
+    /** Returns whether SOFAJRaft may handle a peer's request. A full disk or log ring does not reject heartbeats. */
+    private boolean admits(Message request) {
+        if ((leadershipLoop != null && leadershipLoop.isFenced()) || !history.admits(request)) {
+            return false;
+        }
+        boolean hasEntries = request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0;
+        return !hasEntries || (replica.hasRoom() && engine.hasLogCapacity());
     }
 
     /** Stops this member if it was removed from the cluster. It learns that from its own log or from a peer. */
@@ -413,10 +393,9 @@ final class RaftMember {
     }
 
     private void leadershipChanged(Leadership.View view) {
-        backoff.leading(view.leading());
+
         backoff.leader(view.leaderId() != 0);
         barriers.leadershipChanged();
-        transfers.leadershipChanged(view);
     }
 
     LeaderRequests leaderRequests() {
@@ -445,6 +424,10 @@ final class RaftMember {
 
     boolean isLeader() {
         return role(node.getNodeState(), leadership.view()) == ReplicationStatus.Role.LEADER;
+    }
+
+    Set<Long> stalledVoters() {
+        return leadershipLoop == null ? Set.of() : leadershipLoop.stalledVoters();
     }
 
     List<Impairment> impairments() {
@@ -528,7 +511,13 @@ final class RaftMember {
 
     /** Transfers leadership; see {@link Replication#transferLeadership}. */
     CompletableFuture<Void> transferLeadership(long memberId) {
-        return memberId == 0 && preference != null ? preference.leave() : transfers.transfer(memberId);
+        if (leadershipLoop != null) {
+            return leadershipLoop.request(memberId);
+        }
+        return memberId == config.self().id()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new ReplicationException(
+                        Kind.MEMBERSHIP, "cannot transfer leadership: there is no other voter"));
     }
 
     void close() {
@@ -540,32 +529,19 @@ final class RaftMember {
 
     /**
      * Transfers leadership before shutdown, so that the cluster is without a leader for milliseconds instead of an
-     * election timeout. Retries, because a membership change may be in progress or the target may stop responding.
-     * Gives up after a second, because waiting longer would be no faster than an election.
+     * election timeout.
      */
     private void transferLeadershipBeforeStop() {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS_MAX);
-        String obstacle = "";
+        if (!engine.leadsNow() || membership.current().size() <= 1) {
+            return;
+        }
         try {
-            while (engine.leadsNow() && membership.current().size() > 1) {
-                long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-                if (leftMillis <= 0) {
-                    LOG.info(
-                            "{} is stopping without transferring leadership: {}",
-                            config.self().name(),
-                            obstacle);
-                    return;
-                }
-                try {
-                    transferLeadership(0).get(leftMillis, TimeUnit.MILLISECONDS);
-                    return;
-                } catch (ExecutionException | TimeoutException e) {
-                    obstacle = String.valueOf(e.getMessage());
-                }
-                TimeUnit.MILLISECONDS.sleep(TRANSFER_PAUSE_MILLIS);
-            }
-        } catch (IllegalStateException e) {
-            LOG.debug("{} stopped during the leadership transfer", config.self().name(), e);
+            transferLeadership(0).get(TRANSFER_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info(
+                    "{} is stopping without transferring leadership: {}",
+                    config.self().name(),
+                    Objects.requireNonNullElse(Futures.unwrap(e).getMessage(), "the transfer timed out"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -586,6 +562,9 @@ final class RaftMember {
         for (ScheduledThreadPoolExecutor each :
                 List.of(timer, snapshotWorker, snapshotSenderThread, snapshotCreatorThread, memberWorker, watchdog)) {
             each.shutdown();
+        }
+        if (leadershipLoop != null) {
+            leadershipLoop.close();
         }
     }
 }

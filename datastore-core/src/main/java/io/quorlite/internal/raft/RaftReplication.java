@@ -350,6 +350,12 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
+    public Set<Long> stalledVoters() {
+        RaftMember running = member;
+        return running == null ? Set.of() : running.stalledVoters();
+    }
+
+    @Override
     public void publishStatus(String topic, Supplier<CompletableFuture<byte[]>> status) {
         statuses.publish(topic, status);
     }

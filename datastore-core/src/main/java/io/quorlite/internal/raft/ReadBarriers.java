@@ -1,6 +1,7 @@
 package io.quorlite.internal.raft;
 
 import io.quorlite.internal.raft.jraft.PairQuorums;
+import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.PeerKinds;
@@ -36,6 +37,7 @@ final class ReadBarriers {
     private final PairQuorums pairs;
     private final Leadership leadership;
     private final LongSupplier durableTerm;
+    private final AppliedHistory history;
     private final @Nullable PeerTransport transport;
     private final Duration timeout;
     private final RequestCoalescer<Long> leaderRounds;
@@ -57,12 +59,14 @@ final class ReadBarriers {
             PairQuorums pairs,
             Leadership leadership,
             LongSupplier durableTerm,
+            AppliedHistory history,
             @Nullable PeerTransport transport,
             Duration timeout) {
         this.leaderRounds = new RequestCoalescer<>(rounds::start);
         this.pairs = pairs;
         this.leadership = leadership;
         this.durableTerm = durableTerm;
+        this.history = history;
         this.transport = transport;
         this.timeout = timeout;
     }
@@ -144,6 +148,10 @@ final class ReadBarriers {
         PeerResponse response = PeerResponse.decode(reply);
         if (response.outcome() != PeerResponse.Outcome.DONE) {
             return CompletableFuture.failedFuture(response.reason());
+        }
+        if (!history.admits(term, response.longValue(), term)) { // a read index is an entry of the leader's own term
+            return CompletableFuture.failedFuture(
+                    new ReplicationException(Kind.STOPPED, "the leader's log contradicts this member's data"));
         }
         byte[] value = response.value();
         if (value.length > Long.BYTES && value[Long.BYTES] == ACCEPTS_PROOF) {

@@ -4,6 +4,7 @@ import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.internal.raft.jraft.CommitNotifier;
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.jraft.PeerIds;
+import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.membership.Membership;
 import io.quorlite.internal.raft.snapshot.SnapshotStore;
@@ -18,7 +19,6 @@ import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.Replica;
 import io.quorlite.sofajraft.Closure;
 import io.quorlite.sofajraft.Iterator;
-import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.StateMachine;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.conf.Configuration;
@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts a {@link Replica} to SOFAJRaft's state machine interface. SOFAJRaft calls it on the apply thread, and only
@@ -62,13 +63,15 @@ final class ReplicaStateMachine implements StateMachine {
     private final FatalFailures failures;
     private final ScheduledExecutorService timer;
     private final long selfId;
-    private final Node node;
+    private final EngineNode engine;
+    private final AppliedHistory history;
     private final Snapshots snapshots;
     private final Proposals proposals;
 
     private final List<CommittedEntry> batch = new ArrayList<>();
     private final List<Closure> closures = new ArrayList<>();
     private final OperationCounter batches = new OperationCounter();
+    private volatile @Nullable Thread applyThread;
     private int batchBytes;
     private long appliedBytes; // the size of the entries applied since the last call of applied()
 
@@ -82,7 +85,8 @@ final class ReplicaStateMachine implements StateMachine {
             FatalFailures failures,
             ScheduledExecutorService timer,
             long selfId,
-            Node node,
+            EngineNode engine,
+            AppliedHistory history,
             Snapshots snapshots,
             Proposals proposals) {
         this.replica = replica;
@@ -94,9 +98,13 @@ final class ReplicaStateMachine implements StateMachine {
         this.failures = failures;
         this.timer = timer;
         this.selfId = selfId;
-        this.node = node;
+        this.engine = engine;
+        this.history = history;
         this.snapshots = snapshots;
         this.proposals = proposals;
+        if (store.lastIndex() == 0) { // otherwise SOFAJRaft begins with onSnapshotLoad
+            history.applying(replica.appliedIndex(), replica.appliedTerm());
+        }
     }
 
     /** Returns the counter of the batches that are passed to the replica. */
@@ -110,6 +118,7 @@ final class ReplicaStateMachine implements StateMachine {
             if (failures.failed()) {
                 throw new IllegalStateException("cannot apply log entries after an earlier fatal error");
             }
+            applyThread = Thread.currentThread();
             log.skipApplied();
             long last = 0;
             while (entries.hasNext()) {
@@ -157,6 +166,8 @@ final class ReplicaStateMachine implements StateMachine {
 
     private void flush() {
         if (!batch.isEmpty()) {
+            CommittedEntry last = batch.get(batch.size() - 1);
+            history.applying(last.index(), last.term());
             batches.begin();
             try {
                 replica.apply(List.copyOf(batch));
@@ -177,7 +188,7 @@ final class ReplicaStateMachine implements StateMachine {
      * follower to apply the entry.
      */
     private void notifyFollowers(long index) {
-        if (leadership.view().leading() && !moreFollows(index)) {
+        if (leadership.view().leading() && engine.lastIndex() <= index) {
             notifier.committed(index, membership.current());
         }
     }
@@ -188,12 +199,10 @@ final class ReplicaStateMachine implements StateMachine {
         appliedBytes = 0;
     }
 
-    private boolean moreFollows(long index) {
-        try {
-            return node.getLastLogIndex() > index;
-        } catch (IllegalStateException e) {
-            return true; // the node is stopping, so no notification is needed
-        }
+    /** Returns whether the apply thread is parked or waits for a monitor, as opposed to computing or doing I/O. */
+    boolean isWaiting() {
+        Thread thread = applyThread;
+        return thread != null && thread.getState() != Thread.State.RUNNABLE;
     }
 
     static byte[] bytes(ByteBuffer data) {
@@ -227,7 +236,7 @@ final class ReplicaStateMachine implements StateMachine {
         if (!view.leading() || view.term() != term || view.ready()) {
             return;
         }
-        EngineNode.propose(node, new Task(ByteBuffer.allocate(0), new FirstEntry(term), term));
+        engine.propose(new Task(ByteBuffer.allocate(0), new FirstEntry(term), term));
     }
 
     @Override
@@ -282,6 +291,8 @@ final class ReplicaStateMachine implements StateMachine {
                 Files.deleteIfExists(copy);
             }
             requireDurable(meta);
+            history.applying(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
+            history.applying(replica.appliedIndex(), replica.appliedTerm());
             replica.logBegins(meta.getLastIncludedIndex());
             if (meta.getLastIncludedIndex() > store.lastIndex()) {
                 // Save the snapshot metadata only after the database is durable. Otherwise log entries that the
@@ -342,6 +353,7 @@ final class ReplicaStateMachine implements StateMachine {
     }
 
     private void guarded(Action action) {
+        applyThread = Thread.currentThread();
         try {
             action.run();
         } catch (Throwable t) {

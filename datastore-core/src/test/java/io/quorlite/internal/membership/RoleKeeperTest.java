@@ -252,15 +252,6 @@ class RoleKeeperTest {
     }
 
     @Test
-    void drainingLeaderTransfersLeadership() {
-        attributes(1, known -> new MemberAttributes("", 0, Role.SPARE, null, false, true, false));
-
-        pass(1_000);
-
-        assertThat(member(1).status().leaderId()).isEqualTo(2);
-    }
-
-    @Test
     void demotesStoppingVoter() {
         attributes(3, known -> known.stopping(true));
 

@@ -3,17 +3,21 @@ package io.quorlite.internal.raft;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.log.DiskFile;
 import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.raft.transport.FaultyNetwork;
+import io.quorlite.internal.raft.transport.FaultyTransport;
 import io.quorlite.replication.Replication;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Wraps the real disk, and blocks writes to log segments while the gate is shut. */
 public final class GatedDisk {
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean gatesVotes;
+    private volatile long syncMillis;
     private volatile CountDownLatch gate = new CountDownLatch(0);
 
     /** Creates a replicated log on this disk. */
@@ -22,12 +26,31 @@ public final class GatedDisk {
                 config, new RaftEnvironment(disk(), RaftEnvironment.REAL.transports(), RaftEnvironment.REAL.timers()));
     }
 
+    /** Creates a replicated log on this disk and on a faulty network. */
+    public Replication log(RaftConfig config, FaultyNetwork network) {
+        return new RaftReplication(config, environment(network));
+    }
+
+    RaftEnvironment environment(FaultyNetwork network) {
+        return new RaftEnvironment(
+                disk(),
+                (transport, book, admission) -> new FaultyTransport(network, transport, book, admission),
+                RaftEnvironment.REAL.timers());
+    }
+
+    /** Makes each sync of a file take {@code millis} longer. */
+    public void delaySyncs(long millis) {
+        syncMillis = millis;
+    }
+
     public void shut() {
-        gate = new CountDownLatch(1);
+        if (gate.getCount() == 0) {
+            gate = new CountDownLatch(1);
+        }
     }
 
     /** Blocks the writes to the vote file too, as a disk does that hangs completely. */
-    void shutWithVotes() {
+    public void shutWithVotes() {
         gatesVotes = true;
         shut();
     }
@@ -51,6 +74,9 @@ public final class GatedDisk {
                     boolean gated = path.endsWith(".segment") || (gatesVotes && path.endsWith("vote"));
                     if (gated && method.getName().equals("write")) {
                         pass();
+                    }
+                    if (method.getName().equals("force")) {
+                        TimeUnit.MILLISECONDS.sleep(syncMillis);
                     }
                     Object result = call(real, method, arguments);
                     return result instanceof DiskFile file

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
+import io.quorlite.internal.membership.roles.Fitness;
 import io.quorlite.internal.raft.jraft.PeerIds;
+import io.quorlite.internal.raft.transport.FaultyNetwork;
 import io.quorlite.replication.Impairment.Kind;
 import io.quorlite.replication.Member;
 import io.quorlite.sofajraft.Node;
+import io.quorlite.sofajraft.Status;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -116,10 +120,10 @@ class PartialFailureTest {
     void arbiterKeepsLeadershipUntilTheOtherVotersDiskRecovers() throws Exception {
         int arbiter = start();
         int server = others(arbiter)[0];
-        trio.raft(server).publishCandidacy(() -> new Candidacy(Rank.ORDINARY, true, true, false, 0));
+        trio.raft(server).publishCandidacy(() -> new Candidacy(Rank.ORDINARY, Fitness.FIT, false, 0));
         disk(server).shutWithVotes();
         trio.write(arbiter, "hangs on the server");
-        trio.raft(arbiter).publishCandidacy(() -> new Candidacy(Rank.ARBITER, true, true, true, 0));
+        trio.raft(arbiter).publishCandidacy(() -> new Candidacy(Rank.ARBITER, Fitness.FIT, true, 0));
         long term = trio.raft(arbiter).status().term();
 
         awaitImpairment(server, Kind.DISK_STALLED, 0);
@@ -198,5 +202,41 @@ class PartialFailureTest {
             awaitImpairment(follower, Kind.PORT_BLOCKED, 1);
         }
         assertThat(trio.leader()).isEqualTo(1);
+    }
+
+    @Test
+    void formerLeaderWithMostUncommittedBytesAcceptsNextLeadersEntries() throws Exception {
+        try (FaultyNetwork network = new FaultyNetwork(1)) {
+            for (Member member : trio.members()) {
+                trio.start(member, trio.members(), disk((int) member.id()).environment(network));
+            }
+            int old = trio.leader();
+            trio.write(old, "first");
+            for (int other : others(old)) {
+                network.cut(old, other);
+            }
+            byte[] entry = "x".repeat(1 << 20).getBytes(StandardCharsets.UTF_8);
+
+            for (int i = 0; i < 64; i++) {
+                trio.raft(old).propose(entry, RaftReplication.IGNORE_OUTCOME);
+            }
+            trio.write(trio.leader(others(old)), "in the next term");
+
+            network.heal();
+
+            trio.write(old, "after the truncation");
+        }
+    }
+
+    @Test
+    void compactsLogThatEndsWithConfigurationEntry() throws Exception {
+        trio = new Trio(directory, settings -> settings.logTailEntries(0));
+        int leader = start();
+        Node node = Objects.requireNonNull(trio.raft(leader).member()).node();
+        CompletableFuture<Status> removed = new CompletableFuture<>();
+        node.removePeer(PeerIds.of(others(leader)[0]), removed::complete);
+        assertThat(removed.get(60, TimeUnit.SECONDS).isOk()).isTrue();
+
+        assertThat(trio.raft(leader).compactLog()).succeedsWithin(Duration.ofSeconds(60));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.jraft.PeerIds;
+import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.AddressBook;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class ReadBarriersTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    private final AppliedHistory history = new AppliedHistory(() -> 1, failure -> {});
     private final EngineNode engine = new EngineNode("ended", PeerIds.of(1));
     private final Leadership leadership = new Leadership(view -> {});
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -44,7 +46,7 @@ class ReadBarriersTest {
         leadership.leading(1, 1);
         leadership.ready();
         LeaderRounds rounds = new LeaderRounds(engine, leadership, () -> true, timer, TIMEOUT);
-        ReadBarriers barriers = new ReadBarriers(rounds, engine.pairs(), leadership, () -> 1, null, TIMEOUT);
+        ReadBarriers barriers = new ReadBarriers(rounds, engine.pairs(), leadership, () -> 1, history, null, TIMEOUT);
 
         CompletableFuture<Throwable> refusal = barriers.barrier().handle((index, failure) -> failure);
 
@@ -60,7 +62,7 @@ class ReadBarriersTest {
         try (RecordingTransport transport = new RecordingTransport()) {
             LeaderRounds rounds = new LeaderRounds(engine, leadership, () -> false, timer, TIMEOUT);
             ReadBarriers barriers =
-                    new ReadBarriers(rounds, engine.pairs(), leadership, durableTerm::get, transport, TIMEOUT);
+                    new ReadBarriers(rounds, engine.pairs(), leadership, durableTerm::get, history, transport, TIMEOUT);
             leadership.following(2, 5);
 
             transport.response = PeerResponse.done(42); // as release 0.3 responds

@@ -15,7 +15,7 @@ final class AvailabilityMutants {
                                 "stalled-leader-stays",
                                 "a leader with a hung disk keeps its leadership",
                                 "register",
-                                skip(RAFT + "stall.StallHandover", "tick"))
+                                skip(RAFT + "leadership.LeadershipLoop", "tick"))
                         .under("hung-disk-leader", 45),
                 Mutant.of(
                                 "stall-unreported",

@@ -9,6 +9,7 @@ import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Futures;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a member's corrupt or diverged database with the leader's snapshot.
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * later entries, as after a restart. Thread-safe.
  */
 public final class Rebuild implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Rebuild.class);
+    private static final Logger log = Loggers.getLogger(Rebuild.class);
     private static final long PAUSE_MILLIS = 1_000;
 
     /** The retry delay after receiving a corrupt snapshot, which gives the leader time to detect its own corruption. */
@@ -226,7 +226,7 @@ public final class Rebuild implements AutoCloseable {
     private long attempt() throws InterruptedException {
         try {
             if (replication.status().isLeader()) {
-                await(replication.transferLeadership(0));
+                logObstacle("this member is the leader until another voter can take over");
                 return PAUSE_MILLIS;
             }
             HashVerdict leader = await(leaderVerdict.get()).leaderVerdict();

@@ -3,10 +3,10 @@ package io.quorlite.internal.membership.group;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.failure.ExceptionMapper;
-import io.quorlite.internal.membership.Handover;
 import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
+import io.quorlite.internal.membership.roles.Fitness;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.ClusterVersion;
@@ -16,10 +16,8 @@ import io.quorlite.replication.Replication;
 import io.quorlite.roles.Role;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -29,7 +27,6 @@ import java.util.stream.Collectors;
  * Thread-safe; no method blocks.
  */
 public final class LeaderPreference {
-    public static final long TICK_MILLIS = 200;
 
     private static final int ATTEMPTS_MAX = 10;
     private static final int DOMAIN_LENGTH_MAX = 200;
@@ -39,36 +36,29 @@ public final class LeaderPreference {
     private final MemberRecords attributes;
     private final ClusterVersion version;
     private final long selfId;
-    private volatile Candidacy candidacy = Candidacy.NONE;
 
-    LeaderPreference(Replication replication, ClusterRecords records, ClusterVersion version, Handover handover) {
+    LeaderPreference(Replication replication, ClusterRecords records, ClusterVersion version) {
         this.replication = replication;
         this.records = records;
         this.attributes = new MemberRecords(records);
         this.version = version;
         this.selfId = replication.status().memberId();
-        replication.publishCandidacy(() -> handover.hasBegun() ? candidacy.unwilling() : candidacy);
     }
 
     /**
-     * Recomputes how suitable this member is as the leader. Call it every {@link #TICK_MILLIS}.
+     * Returns this member's candidacy as far as the system records determine it.
      *
-     * @param canLead whether the member's replicas and disk are fit for a leader; called only if the cluster has a leader preference
+     * @param automaticRoles whether the leader demotes the voters that should not remain voters
      */
-    public void tick(BooleanSupplier canLead) {
-        List<Member> members = replication.members();
-        if (members.size() == 1 || members.stream().allMatch(each -> attributes.rankOf(each.id()) == Rank.ORDINARY)) {
-            candidacy = Candidacy.NONE;
-            return;
-        }
+    public Candidacy candidacy(boolean automaticRoles) {
         MemberAttributes own = attributes.of(selfId);
         Rank rank = attributes.rankOf(selfId);
         boolean staysVoter = !own.draining() && !own.stopping() && (own.wish() == null || own.wish() == Role.VOTER);
-        candidacy = new Candidacy(
+        Fitness otherwise = automaticRoles ? Fitness.LEAVING : Fitness.RELUCTANT;
+        return new Candidacy(
                 rank,
-                staysVoter && canLead.getAsBoolean(),
-                true,
-                members.stream()
+                staysVoter ? Fitness.FIT : otherwise,
+                replication.members().stream()
                         .anyMatch(each ->
                                 !each.learner() && attributes.rankOf(each.id()).isAbove(rank)),
                 records.get(MemberRecords.LEADER_DOMAIN)

@@ -3,15 +3,12 @@ package io.quorlite.internal.membership.roles;
 /**
  * A member's own view of how suitable it is as the leader.
  *
- * @param willing false while leadership should not be transferred to the member, even if it is the preferred leader:
- *     for example, it is stopping, draining, being upgraded or being repaired, or its disk is full
- * @param ranked whether the cluster has an arbiter or a leader domain (a failure domain in which the leader should be)
  * @param outranked whether another voter has a higher rank
  * @param domainVersion a number that changes whenever an operator sets the leader domain
  */
-public record Candidacy(Rank rank, boolean willing, boolean ranked, boolean outranked, long domainVersion) {
-    /** The candidacy of a member that has just started, or of a cluster without a leader preference. */
-    public static final Candidacy NONE = new Candidacy(Rank.ORDINARY, false, false, false, 0);
+public record Candidacy(Rank rank, Fitness fitness, boolean outranked, long domainVersion) {
+    /** The candidacy of a member that has just started. */
+    public static final Candidacy NONE = new Candidacy(Rank.ORDINARY, Fitness.RELUCTANT, false, 0);
 
     /**
      * How strongly a member is preferred as the leader, from least to most preferred. The ordinals are sent to other
@@ -39,7 +36,8 @@ public record Candidacy(Rank rank, boolean willing, boolean ranked, boolean outr
         }
     }
 
-    public Candidacy unwilling() {
-        return new Candidacy(rank, false, ranked, outranked, domainVersion);
+    /** Returns this candidacy with a fitness of at most {@code limit}. */
+    public Candidacy atMost(Fitness limit) {
+        return fitness.isAbove(limit) ? new Candidacy(rank, limit, outranked, domainVersion) : this;
     }
 }

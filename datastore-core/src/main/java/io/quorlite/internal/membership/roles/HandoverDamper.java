@@ -66,7 +66,7 @@ public final class HandoverDamper {
     }
 
     /**
-     * Returns copies of the other voters' reports, in which {@code willing} is true only for a voter that has been
+     * Returns copies of the other voters' reports, in which a voter is {@link Fitness#FIT} only if it has been
      * continuously fit to lead for its required waiting time.
      */
     public List<Report> damp(Leader leader, List<Report> reports, long nowMillis) {
@@ -83,7 +83,13 @@ public final class HandoverDamper {
                     && nowMillis - fitSinceMillis.computeIfAbsent(each.memberId(), id -> nowMillis)
                             >= Math.min(longest, settleMillis(leader, each));
             boolean yielded = each.yielded() && term != overriddenTerm;
-            damped.add(new Report(each.memberId(), each.prompt(), each.lastIndex(), each.rank(), settled, yielded));
+            damped.add(new Report(
+                    each.memberId(),
+                    each.responsiveness(),
+                    each.lastIndex(),
+                    each.rank(),
+                    settled ? Fitness.FIT : Fitness.RELUCTANT,
+                    yielded));
         }
         return damped;
     }

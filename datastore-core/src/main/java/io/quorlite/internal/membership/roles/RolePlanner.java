@@ -7,7 +7,6 @@ import io.quorlite.roles.RoleTargets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -73,23 +72,6 @@ public final class RolePlanner {
         }
         RoleChange change = plan.changeOfVoters();
         return Optional.ofNullable(change != null ? change : plan.changeOfLearners());
-    }
-
-    /**
-     * Returns the voter to transfer leadership to, if the leader is being drained or stopped, or an operator has
-     * assigned it a non-voter role. Returns empty if the leader may stay or no other voter is suitable.
-     */
-    public static OptionalLong successor(List<RoleMember> members) {
-        Optional<RoleMember> leader =
-                members.stream().filter(RoleMember::leader).findFirst();
-        if (leader.isEmpty() || mayVote(leader.get())) {
-            return OptionalLong.empty();
-        }
-        return members.stream()
-                .filter(m -> isVoter(m) && !m.leader() && isHealthy(m) && mayVote(m))
-                .sorted(LOWEST_WEIGHT_FIRST)
-                .mapToLong(RoleMember::id)
-                .findFirst();
     }
 
     /**

@@ -32,7 +32,7 @@ public final class ElectionBackoff {
     private int factor = 1;
     private volatile boolean leaderGone;
     private volatile boolean started;
-    private volatile boolean leading;
+
     private volatile @Nullable Runnable electionTimeout;
 
     /**
@@ -77,24 +77,26 @@ public final class ElectionBackoff {
         started = true;
     }
 
-    /** Records whether this member is the leader. */
-    public void leading(boolean leads) {
-        leading = leads;
+    /**
+     * Extends the timeouts of the election that a leader has asked this member to start. That election has no competing
+     * candidate, so a retry would only discard the votes that slow disks are still writing.
+     */
+    public synchronized void electionRequested() {
+        factor = Math.max(factor, UNRESPONSIVE_TIMEOUTS);
     }
 
     /**
      * Returns the election timeout for SOFAJRaft to use, in milliseconds. A follower waits this long for an
      * unresponsive leader before it requests or grants pre-votes.
      *
-     * <p>The result is 0 if the leader is known to be dead, and a multiple of {@code electionMillis} on a follower with
-     * a known leader. Otherwise it is {@code electionMillis}; the leader uses that value as the deadline of a
-     * leadership transfer.
+     * <p>The result is 0 if the leader is known to be dead, and a multiple of {@code electionMillis} while a leader
+     * is known. The leader waits that long for a response from a member that it is promoting.
      */
     int effectiveElectionMillis(int electionMillis) {
         if (leaderGone) {
             return 0;
         }
-        return started && leaderKnown && !leading ? UNRESPONSIVE_TIMEOUTS * electionMillis : electionMillis;
+        return started && leaderKnown ? UNRESPONSIVE_TIMEOUTS * electionMillis : electionMillis;
     }
 
     /** Records that the known leader is dead or, with false, that it is reachable again. */

@@ -15,7 +15,11 @@ import io.quorlite.sofajraft.rpc.RpcRequests.ReadIndexRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.ReadIndexResponse;
 import io.quorlite.sofajraft.rpc.RpcRequests.TimeoutNowRequest;
 import io.quorlite.sofajraft.rpc.RpcResponseClosureAdapter;
+import io.quorlite.sofajraft.util.ThreadPoolsFactory;
+import io.quorlite.sofajraft.util.Utils;
 import io.quorlite.sofajraft.util.timer.Timer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +33,18 @@ public final class EngineNode {
     private final PeerId self;
     private final ReadIndexRequest readIndex;
     private final PairQuorums pairs;
-    private volatile @Nullable UnlockedIndexes indexes;
+    private final EngineInternals internals;
+    private final ApplyRing applyRing = new ApplyRing();
+    private final AtomicInteger proposing = new AtomicInteger(); // the threads inside submit()
+    private volatile @Nullable DirectAppends appends; // null until the node has started
+    private volatile boolean paused;
     private boolean started;
 
     public EngineNode(String group, PeerId self) {
         this.node = new NodeImpl(group, self);
         this.self = self;
-        this.pairs = new PairQuorums(node, self);
+        this.internals = new EngineInternals(node);
+        this.pairs = new PairQuorums(internals, self);
         this.readIndex = ReadIndexRequest.newBuilder()
                 .setGroupId(group)
                 .setServerId(self.toString())
@@ -66,10 +75,29 @@ public final class EngineNode {
                         ? node.init(options)
                         : ReplicatorWakeUps.during(node.getGroupId(), transport, () -> node.init(options)));
         if (started) {
-            LearnersTimer.start(node);
-            indexes = new UnlockedIndexes(node);
+            startElectionTimer();
+            appends = new DirectAppends(node, transport == null ? null : transport.eventLoop());
         }
         return started;
+    }
+
+    /**
+     * Replaces the queue of the apply thread. Call it when SOFAJRaft requests its log store: SOFAJRaft has then created its
+     * own queue, but has not passed that queue to any component.
+     */
+    public void installApplyRing() {
+        internals.setApplier(applyRing);
+    }
+
+    /**
+     * Starts the election timer, which SOFAJRaft leaves off on a learner until a new leader appears, even after a
+     * promotion. If that member had the longest log, no candidate could win. A learner requests no votes when its timer
+     * expires.
+     */
+    private void startElectionTimer() {
+        if (!node.isLeader()) {
+            internals.electionTimer().start();
+        }
     }
 
     /** Stops the node and waits uninterruptibly, because SOFAJRaft writes to the log until it has stopped. */
@@ -97,7 +125,11 @@ public final class EngineNode {
     }
 
     /** Proposes an entry. The task's closure always runs, even if the node is stopping or has stopped. */
-    public static void propose(Node node, Task task) {
+    public void propose(Task task) {
+        submit(task, null);
+    }
+
+    static void propose(Node node, Task task) {
         try {
             node.apply(task);
         } catch (IllegalStateException e) {
@@ -106,6 +138,66 @@ public final class EngineNode {
             // The node has stopped, and its queue is null.
             task.getDone().run(new Status(RaftError.ENODESHUTDOWN, "Node is shut down."));
         }
+    }
+
+    /** Proposes an entry like {@link #propose(Task)}, but appends it on the calling thread if that needs no wait. */
+    public void proposeDirectly(Task task) {
+        submit(task, appends);
+    }
+
+    private void submit(Task task, @Nullable DirectAppends direct) {
+        proposing.incrementAndGet();
+        try {
+            if (paused) {
+                ThreadPoolsFactory.runClosureInThread(
+                        node.getGroupId(), task.getDone(), ProposalRejection.transferring());
+            } else if (direct == null) {
+                propose(node, task);
+            } else {
+                direct.propose(task);
+            }
+        } finally {
+            proposing.decrementAndGet();
+        }
+    }
+
+    /** Sets whether proposals are rejected as during a leadership transfer. The member remains the leader. */
+    public void pauseProposals(boolean pause) {
+        paused = pause;
+    }
+
+    /** Returns whether a proposal from before {@link #pauseProposals} may still be appended to the log. */
+    public boolean isProposing() {
+        return proposing.get() > 0 || internals.hasQueuedProposals();
+    }
+
+    /**
+     * Returns whether a follower can accept entries. SOFAJRaft checks for one slot in the log ring, but may need two. It
+     * would then wait under the node's lock, which the log thread needs to free a slot.
+     */
+    public boolean hasLogCapacity() {
+        DirectAppends direct = appends;
+        return direct == null || direct.hasLogCapacity();
+    }
+
+    /** Returns whether a thread holds the node's write lock. Does not block. */
+    public boolean isLocked() {
+        Lock lock = internals.readLock();
+        if (!lock.tryLock()) {
+            return true;
+        }
+        lock.unlock();
+        return false;
+    }
+
+    /** Returns the index up to which the apply thread has been told to apply entries. */
+    public long applyGoalIndex() {
+        return applyRing.committedIndex();
+    }
+
+    /** Returns the last applied index, including configuration entries. It advances after a whole run of batches. */
+    public long appliedIndex() {
+        return applyRing.getLastAppliedIndex();
     }
 
     /**
@@ -128,20 +220,19 @@ public final class EngineNode {
 
     /** Returns the index of the last log entry, or 0 before the start. Does not take SOFAJRaft's lock. */
     public long lastIndex() {
-        UnlockedIndexes now = indexes;
-        return now == null ? 0 : now.last();
+        return appends == null ? 0 : internals.lastIndex();
     }
 
     /** Returns the highest index known to be committed, or 0 before the start. Does not take SOFAJRaft's lock. */
     public long committedIndex() {
-        UnlockedIndexes now = indexes;
-        return now == null ? 0 : now.committed();
+        return appends == null
+                ? 0
+                : Math.max(internals.ballots().getLastCommittedIndex(), applyRing.getLastCommittedIndex());
     }
 
     /**
-     * Tells a voter to start an election now, as the last step of a leadership transfer does. Takes no lock, and unlike
-     * a transfer it also works during a configuration change. That is safe, because Raft allows an election at any
-     * time.
+     * Tells a voter to start an election now. Takes no lock. That is safe even during a configuration change, because
+     * Raft allows an election at any time.
      *
      * @param term the term in which this member was the leader
      */
@@ -160,9 +251,15 @@ public final class EngineNode {
         return node.getCurrentConf();
     }
 
-    /** Works around a SOFAJRaft bug after which a former leader never starts an election; see {@link EndlessLease}. */
+    /**
+     * Works around a SOFAJRaft bug after which a former leader neither starts elections nor grants pre-votes. A sole voter
+     * sets the time of its last leader contact to {@code Long.MAX_VALUE}, and does so again right after it has stepped
+     * down while adding an unreachable voter. Takes the node's lock, and so waits for a step-down in progress.
+     */
     public void endEndlessLease() {
-        EndlessLease.end(node);
+        if (!node.isLeader() && internals.leaderContactMillis() == Long.MAX_VALUE) {
+            internals.setLeaderContactMillis(Utils.monotonicMs());
+        }
     }
 
     /**

@@ -5,6 +5,7 @@ import io.quorlite.internal.raft.transport.InboundRequest;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.protobuf.InvalidProtocolBufferException;
 import io.quorlite.sofajraft.protobuf.Message;
 import io.quorlite.sofajraft.rpc.Connection;
@@ -28,10 +29,9 @@ import io.quorlite.sofajraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * SOFAJRaft's RPC server, which passes requests from the member's {@link PeerTransport} to SOFAJRaft's processors.
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * block a thread that handles votes.
  */
 public final class NettyRpcServer implements RpcServer {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyRpcServer.class);
+    private static final Logger LOG = Loggers.getLogger(NettyRpcServer.class);
     private static final int QUEUED_REQUESTS_MAX = 1_024;
     private static final Duration IDLE_THREAD_TIMEOUT = Duration.ofMinutes(1);
     private static final RequestVoteResponse NO_VOTE =
@@ -60,8 +60,7 @@ public final class NettyRpcServer implements RpcServer {
     private final InstallGate installs;
     private final ThreadPoolExecutor executor;
     private final ThreadPoolExecutor installer;
-    private volatile BooleanSupplier hasFreeSpace = () -> true;
-    private volatile BooleanSupplier fenced = () -> false;
+    private volatile Predicate<Message> admits = request -> true;
     private volatile boolean started;
 
     /**
@@ -110,22 +109,9 @@ public final class NettyRpcServer implements RpcServer {
         return DaemonThreads.boundedPool(count, QUEUED_REQUESTS_MAX, IDLE_THREAD_TIMEOUT, DaemonThreads.numbered(name));
     }
 
-    /**
-     * Makes the server reject the leader's log entries while this member's disk is full.
-     *
-     * @param hasFreeSpace returns false while the disk is full; called on the event loop
-     */
-    public void acceptEntriesWhile(BooleanSupplier hasFreeSpace) {
-        this.hasFreeSpace = hasFreeSpace;
-    }
-
-    /**
-     * Makes the server reject all requests while the member must stay out of Raft.
-     *
-     * @param fenced called on the event loop
-     */
-    public void rejectRequestsWhile(BooleanSupplier fenced) {
-        this.fenced = fenced;
+    /** Makes the server reject the requests that fail {@code check}, which runs on the event loop. */
+    public void admitOnly(Predicate<Message> check) {
+        admits = check;
     }
 
     @Override
@@ -166,15 +152,16 @@ public final class NettyRpcServer implements RpcServer {
             request.refuseUnhandled();
             return;
         }
-        if (fenced.getAsBoolean()) {
-            request.refuseOverloaded();
-            return;
-        }
+
         Message message;
         try {
             message = ProtoBody.parseRequest(kind, payload);
         } catch (InvalidProtocolBufferException e) {
             request.disconnect("the peer sent a malformed " + kind.protoName());
+            return;
+        }
+        if (!admits.test(message)) {
+            request.refuseOverloaded(); // the sender backs off and retries
             return;
         }
         if (message instanceof RequestVoteRequest vote
@@ -190,9 +177,12 @@ public final class NettyRpcServer implements RpcServer {
             request.send(ProtoBody.response(PRE_VOTE));
             return;
         }
-        if (kind == EngineMessage.TIMEOUT_NOW && !votingPolicy.mayStand()) {
-            request.send(ProtoBody.response(NO_CANDIDATE));
-            return;
+        if (kind == EngineMessage.TIMEOUT_NOW) {
+            if (!votingPolicy.mayStand()) {
+                request.send(ProtoBody.response(NO_CANDIDATE));
+                return;
+            }
+            votingPolicy.electionRequested();
         }
         if (message instanceof AppendEntriesRequest append && hasLaterEntries(append)) {
             request.fail("the AppendEntries request contains entries from a later term than the sender's");
@@ -225,9 +215,8 @@ public final class NettyRpcServer implements RpcServer {
             Message message,
             PeerContexts.MemberConnection connection) {
         boolean sequenced = isSequenced(message);
-        if ((sequenced && !hasFreeSpace.getAsBoolean())
-                || connection.voteOrdering().isFull()) {
-            request.refuseOverloaded(); // the leader backs off and retries; a full disk does not reject heartbeats
+        if (connection.voteOrdering().isFull()) {
+            request.refuseOverloaded(); // the leader backs off and retries
             return;
         }
         RpcContext context =

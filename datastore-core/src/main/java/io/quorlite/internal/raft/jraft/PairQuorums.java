@@ -3,15 +3,10 @@ package io.quorlite.internal.raft.jraft;
 import io.quorlite.sofajraft.ReplicatorGroup;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
-import io.quorlite.sofajraft.core.BallotBox;
-import io.quorlite.sofajraft.core.NodeImpl;
 import io.quorlite.sofajraft.core.State;
 import io.quorlite.sofajraft.entity.PeerId;
 import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesResponse;
 import io.quorlite.sofajraft.rpc.RpcResponseClosureAdapter;
-import io.quorlite.sofajraft.storage.LogManager;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -26,30 +21,14 @@ import java.util.function.LongConsumer;
  * such getter, so this class reads them from the node's private fields, under the node's read lock.
  */
 public final class PairQuorums {
-    private static final VarHandle LOCK = field("readLock", Lock.class);
-    private static final VarHandle TERM = field("currTerm", long.class);
-    private static final VarHandle CONFIGURATION = field("conf", ConfigurationEntry.class);
-    private static final VarHandle BALLOTS = field("ballotBox", BallotBox.class);
-    private static final VarHandle LOG = field("logManager", LogManager.class);
-    private static final VarHandle REPLICATORS = field("replicatorGroup", ReplicatorGroup.class);
-
-    private final NodeImpl node;
+    private final EngineInternals internals;
     private final PeerId self;
     private final Lock lock;
 
-    PairQuorums(NodeImpl node, PeerId self) {
-        this.node = node;
+    PairQuorums(EngineInternals internals, PeerId self) {
+        this.internals = internals;
         this.self = self;
-        this.lock = (Lock) LOCK.get(node);
-    }
-
-    private static VarHandle field(String name, Class<?> type) {
-        try {
-            return MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
-                    .findVarHandle(NodeImpl.class, name, type);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("SOFAJRaft's node has no field " + name, e);
-        }
+        this.lock = internals.readLock();
     }
 
     /**
@@ -60,17 +39,17 @@ public final class PairQuorums {
     public List<Long> partners(long term) {
         lock.lock();
         try {
-            if (node.getNodeState() != State.STATE_LEADER || (long) TERM.get(node) != term) {
+            if (internals.node().getNodeState() != State.STATE_LEADER || internals.term() != term) {
                 return List.of();
             }
             long committed = committedIndex();
-            ConfigurationEntry newest = (ConfigurationEntry) CONFIGURATION.get(node);
+            ConfigurationEntry newest = internals.configuration();
             List<PeerId> voters = newest.getConf().getPeers();
             if (!newest.isStable()
                     || newest.getId().getIndex() > committed
                     || !voters.contains(self)
                     || !twoAreQuorum(voters.size())
-                    || ((LogManager) LOG.get(node)).getTerm(committed) != term) {
+                    || internals.log().getTerm(committed) != term) {
                 return List.of();
             }
             List<Long> partners = new ArrayList<>(voters.size());
@@ -117,7 +96,7 @@ public final class PairQuorums {
                 failed.run();
                 return;
             }
-            ReplicatorGroup replicators = (ReplicatorGroup) REPLICATORS.get(node);
+            ReplicatorGroup replicators = internals.replicators();
             replicators.sendHeartbeat(PeerIds.of(memberId), new RpcResponseClosureAdapter<AppendEntriesResponse>() {
                 @Override
                 public void run(Status status) {
@@ -134,6 +113,6 @@ public final class PairQuorums {
     }
 
     private long committedIndex() {
-        return ((BallotBox) BALLOTS.get(node)).getLastCommittedIndex();
+        return internals.ballots().getLastCommittedIndex();
     }
 }

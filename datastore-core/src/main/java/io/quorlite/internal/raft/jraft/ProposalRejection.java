@@ -14,6 +14,10 @@ public final class ProposalRejection {
 
     private ProposalRejection() {}
 
+    static Status transferring() {
+        return new Status(RaftError.EBUSY, IS_TRANSFERRING);
+    }
+
     /** Returns whether the leader rejected a request because it is transferring leadership. */
     public static boolean isTransferring(Status status) {
         return status.getRaftError() == RaftError.EBUSY && IS_TRANSFERRING.equals(status.getErrorMsg());

@@ -41,4 +41,7 @@ public interface VotingPolicy {
     default boolean grantsPreVoteToUnknown(long candidateId, long lastTerm, long lastIndex) {
         return false;
     }
+
+    /** Called before this member starts an election at the leader's request. */
+    default void electionRequested() {}
 }

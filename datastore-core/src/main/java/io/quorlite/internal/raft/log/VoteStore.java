@@ -3,6 +3,7 @@ package io.quorlite.internal.raft.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorlite.internal.metrics.OperationCounter;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.sofajraft.core.NodeImpl;
 import io.quorlite.sofajraft.entity.EnumOutter.ErrorType;
@@ -14,10 +15,10 @@ import io.quorlite.sofajraft.storage.RaftMetaStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the current term and the vote in a {@link SlotFile} named {@code vote}. A setter that returns true has made
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * {@link #open}.
  */
 public final class VoteStore implements RaftMetaStorage {
-    private static final Logger log = LoggerFactory.getLogger(VoteStore.class);
+    private static final Logger log = Loggers.getLogger(VoteStore.class);
     private static final long MAGIC = 0x514c564f54452020L; // "QLVOTE  "
     private static final String FILE_NAME = "vote";
 
@@ -39,6 +40,7 @@ public final class VoteStore implements RaftMetaStorage {
     private final Consumer<Throwable> onFailure;
     private final OperationCounter writes = new OperationCounter();
     private volatile long term; // written under this object's lock
+    private volatile long writtenNanos = System.nanoTime();
     private PeerId votedFor;
     private boolean failed;
     private boolean closed;
@@ -90,6 +92,11 @@ public final class VoteStore implements RaftMetaStorage {
         return writes;
     }
 
+    /** Returns whether no write is in progress, and none has ended within {@code time}. Does not block. */
+    public boolean isIdleFor(Duration time) {
+        return writes.running() == 0 && System.nanoTime() - writtenNanos >= time.toNanos();
+    }
+
     /** Returns the last durable term, without waiting for a write in progress. */
     @Override
     public long getTerm() {
@@ -128,6 +135,7 @@ public final class VoteStore implements RaftMetaStorage {
             fail(e);
             return false;
         } finally {
+            writtenNanos = System.nanoTime();
             writes.end();
         }
         term = newTerm;

@@ -3,8 +3,8 @@ package io.quorlite.internal.raft.membership;
 import java.io.IOException;
 
 /**
- * Signals that another member has recorded a different data directory for this member than its current one, for example
- * because this member's volume was replaced.
+ * Signals that this member's history contradicts another member's, because a data directory was replaced or rolled
+ * back.
  */
 public final class HistoryConflictException extends IOException {
     private static final long serialVersionUID = 1;

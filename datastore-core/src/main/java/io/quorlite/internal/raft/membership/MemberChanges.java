@@ -5,6 +5,7 @@ import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.state.FollowerProgress;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.transport.MemberIds;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.PeerAddress;
@@ -14,13 +15,14 @@ import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.entity.PeerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs membership changes on the leader, one member at a time, as {@link MembershipChangeSteps} on a dedicated thread.
@@ -30,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * {@link MembershipState} and {@link #finishInterruptedChanges}.
  */
 public final class MemberChanges {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
-    private static final long REACH_MILLIS_MAX = 2_000;
+    private static final Logger LOG = Loggers.getLogger(MemberChanges.class);
+    private static final long REACH_MILLIS_MAX = 4_000;
     private static final long CATCH_UP_MILLIS_MAX = 5_000;
     /**
      * How long a membership change waits for a majority of the voters in the new configuration to respond. This equals
@@ -63,7 +65,7 @@ public final class MemberChanges {
         this.leadership = leadership;
         this.membership = membership;
         this.progress = progress;
-        this.steps = new MembershipChangeSteps(node, leadership);
+        this.steps = new MembershipChangeSteps(engine, leadership);
         this.worker = worker;
     }
 
@@ -166,6 +168,10 @@ public final class MemberChanges {
      */
     private void finishInterruptedChanges() {
         engine.endEndlessLease();
+        if (leadership.view().ready() && membership.isConfigurationAt(engine.lastIndex())) {
+            // The replica never sees a configuration entry, so reads and snapshots wait for the entry after it.
+            steps.proposeEmptyEntry();
+        }
         List<Long> joined = membership.outsideConfiguration(MembershipState.JOINED);
         List<Long> leaving = membership.outsideConfiguration(MembershipState.LEAVING);
         boolean nothing = joined.isEmpty() && leaving.isEmpty();
@@ -362,17 +368,22 @@ public final class MemberChanges {
     }
 
     /**
-     * Checks that a majority of {@code voters}, the voters after a membership change, responds now. Otherwise the new
+     * Checks that a majority of {@code voters}, the voters after a membership change, stores entries now. Otherwise the new
      * configuration could not commit the change, and the cluster would be stuck in joint consensus. Earlier responses
-     * do not count, because a member may have just been stopped.
+     * do not count, because a member may have just been stopped. Neither do heartbeats, which need no disk.
      */
     private void requireMajority(String what, List<PeerId> voters) throws ReplicationException, InterruptedException {
-        long asked = System.nanoTime();
+        Map<Long, Long> matched =
+                voters.stream().map(PeerIds::memberId).collect(Collectors.toMap(id -> id, progress::matchIndex));
+        long leaderId = leadership.view().leaderId();
         Supplier<List<Long>> unresponsive = () -> voters.stream()
                 .map(PeerIds::memberId)
-                .filter(id -> !progress.respondedSince(id, asked))
+                .filter(id -> id != leaderId && progress.matchIndex(id) <= matched.getOrDefault(id, 0L))
                 .toList();
         if (!steps.await(RESPONSE_MILLIS_MAX, () -> unresponsive.get().size() * 2 < voters.size())) {
+            if (!engine.leadsNow()) {
+                throw new ReplicationException(Kind.LEADER_CHANGED, "the leader changed; retry the membership change");
+            }
             throw refused(what + ", too few of the " + voters.size()
                     + " voters would be reachable for a quorum; not responding: "
                     + unresponsive.get().stream().map(this::name).toList());

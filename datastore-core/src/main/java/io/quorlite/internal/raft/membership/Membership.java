@@ -168,6 +168,11 @@ public final class Membership {
         return registry.removed(selfId);
     }
 
+    boolean isConfigurationAt(long index) {
+        LoggedConfiguration found = log.configurationAt(index);
+        return found != null && found.index() == index;
+    }
+
     /** Returns whether the newest configuration in the log is a joint configuration. */
     public boolean joint() {
         LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);

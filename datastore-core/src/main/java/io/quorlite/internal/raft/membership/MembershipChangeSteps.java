@@ -6,7 +6,6 @@ import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Closure;
-import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.entity.Task;
 import io.quorlite.sofajraft.error.RaftError;
@@ -33,7 +32,7 @@ final class MembershipChangeSteps {
         void start(Closure done);
     }
 
-    private final Node node;
+    private final EngineNode engine;
     private final Leadership leadership;
     /**
      * The number of started operations that SOFAJRaft has not completed yet. While it is above 0, a joint configuration
@@ -41,8 +40,8 @@ final class MembershipChangeSteps {
      */
     private final AtomicInteger unanswered = new AtomicInteger();
 
-    MembershipChangeSteps(Node node, Leadership leadership) {
-        this.node = node;
+    MembershipChangeSteps(EngineNode engine, Leadership leadership) {
+        this.engine = engine;
         this.leadership = leadership;
     }
 
@@ -135,12 +134,8 @@ final class MembershipChangeSteps {
 
     private CompletableFuture<Status> propose(byte[] entry) {
         CompletableFuture<Status> applied = new CompletableFuture<>();
-        EngineNode.propose(
-                node,
-                new Task(
-                        ByteBuffer.wrap(entry),
-                        applied::complete,
-                        leadership.view().term()));
+        engine.propose(new Task(
+                ByteBuffer.wrap(entry), applied::complete, leadership.view().term()));
         return applied;
     }
 

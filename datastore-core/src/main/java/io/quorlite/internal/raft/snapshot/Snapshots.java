@@ -137,6 +137,10 @@ public final class Snapshots {
     }
 
     private Status makeDurable(long index) throws IOException {
+        if (replica.appliedIndex() < index) {
+            // The replica passes a configuration entry only with the next entry, which the leader soon appends.
+            return new Status(RaftError.EBUSY, "the database has not reached index %d yet", index);
+        }
         replica.awaitDone(index); // wait for this index only: the applied index keeps moving under load
         long durable = replica.persist();
         log.durablyApplied(durable);

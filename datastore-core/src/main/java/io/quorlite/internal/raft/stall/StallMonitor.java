@@ -1,54 +1,34 @@
 package io.quorlite.internal.raft.stall;
 
+import io.quorlite.internal.membership.roles.Responsiveness;
 import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Impairment.Kind;
 import io.quorlite.replication.Replica;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Observes this member's disk, apply thread, commit index and links, and reports their impairments. Thread-safe. */
 public final class StallMonitor {
-    /**
-     * The time after which an unfinished Raft log write counts as a stall. A healthy disk needs milliseconds, and a
-     * busy one under a second.
-     */
-    private static final long DISK_MILLIS = 2_000;
-
-    /**
-     * The time after which an unfinished apply or commit counts as a stall. Client requests have timed out by then.
-     */
-    private static final long APPLY_MILLIS = 5_000;
-
-    /**
-     * The duration from which a log write or apply counts as slow. A slow member would be no better as the leader than
-     * a stalled one.
-     */
-    private static final long SLOW_MILLIS = 1_000;
-
-    /**
-     * How long this member is excluded as a successor to the leader after one of its log writes or applies was slow.
-     */
-    private static final long SLOW_REMEMBERED_MILLIS = 5_000;
 
     /** The time without a log write after which a sync tests the disk, so that an idle member notices a stall. */
     private static final long PROBE_MILLIS = 5_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(StallMonitor.class);
+    private static final Logger LOG = Loggers.getLogger(StallMonitor.class);
 
     /**
      * The operations that can stall.
@@ -56,8 +36,15 @@ public final class StallMonitor {
      * @param log the changes of the Raft log
      * @param votes the writes of the vote file
      * @param batches the batches that are applied to the replica
+     * @param durableIndex supplies the last durable index of the Raft log
+     * @param applyWaits tests whether the apply thread is parked or waits for a monitor
      */
-    public record Operations(OperationCounter log, OperationCounter votes, OperationCounter batches) {}
+    public record Operations(
+            OperationCounter log,
+            OperationCounter votes,
+            OperationCounter batches,
+            LongSupplier durableIndex,
+            BooleanSupplier applyWaits) {}
 
     private final RaftConfig config;
     private final Operations operations;
@@ -69,16 +56,14 @@ public final class StallMonitor {
     private final OperationCounter probes = new OperationCounter();
     private final AtomicBoolean probing = new AtomicBoolean();
 
-    // The StallClock fields and sinceSlowMillis are used only by the thread that runs the periodic observations.
+    // The StallClock fields and the detector are used only by the thread that runs the periodic observations.
     private final StallClock logClock = new StallClock();
     private final StallClock voteClock = new StallClock();
     private final StallClock probeClock = new StallClock();
-    private final StallClock applyClock = new StallClock();
-    private final StallClock commitClock = new StallClock();
     private final StallClock idleClock = new StallClock();
-    private long sinceSlowMillis = SLOW_REMEMBERED_MILLIS;
+    private final StallDetector detector;
 
-    private volatile boolean prompt = true;
+    private volatile Responsiveness responsiveness = Responsiveness.PROMPT;
     private volatile List<Impairment> impairments = List.of();
 
     /**
@@ -96,6 +81,7 @@ public final class StallMonitor {
             @Nullable LinkMonitor links,
             Executor diskThread) {
         this.config = config;
+        this.detector = new StallDetector(config.directory());
         this.operations = operations;
         this.replica = replica;
         this.engine = engine;
@@ -131,13 +117,20 @@ public final class StallMonitor {
         return impairments.stream().anyMatch(each -> each.kind() == kind);
     }
 
-    /** Returns whether this member's recent log writes and applies all finished quickly. */
-    boolean isPrompt() {
-        return prompt;
+    /** Returns the age of the reported stall of this kind in milliseconds, or 0 if there is none. */
+    public long millisOf(Kind kind) {
+        return impairments.stream()
+                .filter(each -> each.kind() == kind)
+                .mapToLong(each -> each.age().toMillis())
+                .sum();
+    }
+
+    public Responsiveness responsiveness() {
+        return responsiveness;
     }
 
     /** Returns whether a write to the Raft directory is in progress, even if it has only just begun. */
-    boolean isWriting() {
+    public boolean isWriting() {
         return operations.log().running() != 0 || operations.votes().running() != 0 || probes.running() != 0;
     }
 
@@ -145,44 +138,23 @@ public final class StallMonitor {
         long diskMillis = Math.max(
                 logClock.observe(operations.log().running()),
                 Math.max(voteClock.observe(operations.votes().running()), probeClock.observe(probes.running())));
-        boolean loading = replica.isLoading();
-        long applyMillis = applyClock.observe(loading ? 0 : operations.batches().running());
-        long committed = engine.committedIndex();
         long last = engine.lastIndex();
-        long commitMillis = commitClock.observe(leadership.view().leaderId() != 0 && last > committed ? committed : 0);
-        boolean slow = loading || Math.max(diskMillis, applyMillis) >= SLOW_MILLIS;
-        sinceSlowMillis = slow ? 0 : sinceSlowMillis + StallClock.TICK_MILLIS;
-        prompt = sinceSlowMillis >= SLOW_REMEMBERED_MILLIS;
-
-        List<Impairment> found = new ArrayList<>();
-        if (diskMillis >= DISK_MILLIS) {
-            found.add(stall(
-                    Kind.DISK_STALLED,
-                    diskMillis,
-                    "its disk is stalled: a write in " + config.directory() + " has not returned"));
-        }
-        if (applyMillis >= APPLY_MILLIS) {
-            found.add(stall(
-                    Kind.APPLY_STALLED,
-                    applyMillis,
-                    "its apply thread is stalled: a batch of log entries has not finished"));
-        }
-        if (commitMillis >= APPLY_MILLIS && found.isEmpty()) {
-            found.add(stall(
-                    Kind.COMMIT_STALLED,
-                    commitMillis,
-                    "its log is stalled: entry " + (committed + 1) + " has waited for "
-                            + (engine.leadsNow() ? "a quorum" : "the leader's commit")));
-        }
+        var log = new StallDetector.LogSample(
+                last, operations.durableIndex().getAsLong(), engine.committedIndex(), diskMillis, engine.isLocked());
+        var apply = new StallDetector.ApplySample(
+                engine.applyGoalIndex(),
+                Math.max(engine.appliedIndex(), replica.appliedIndex()),
+                operations.batches().running(),
+                replica.isLoading(),
+                operations.applyWaits().getAsBoolean());
+        List<Impairment> found = detector.observe(
+                log, apply, engine.leadsNow(), leadership.view().leaderId() != 0);
+        responsiveness = detector.responsiveness();
         if (links != null) {
             links.observe(found);
             probeIfIdle(last);
         }
         publish(List.copyOf(found));
-    }
-
-    private static Impairment stall(Kind kind, long millis, String what) {
-        return new Impairment(kind, 0, Duration.ofMillis(millis), what + " for " + millis / 1_000 + " s");
     }
 
     /** Syncs the Raft directory if the log has been idle. That writes no data, but hangs if the disk hangs. */

@@ -1,17 +1,16 @@
 package io.quorlite.internal.raft.state;
 
+import io.quorlite.internal.raft.jraft.ElectionBackoff;
 import io.quorlite.internal.raft.jraft.EngineNode;
-import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.jraft.PeerResponses;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.sofajraft.entity.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's view of the other members' replication progress. Thread-safe. */
@@ -27,21 +26,25 @@ public final class FollowerProgress {
     private final Leadership leadership;
     private final @Nullable PeerTransport transport;
     private final PeerResponses responses;
+    private final LongSupplier term;
     private final long aliveMillis;
 
+    /** @param term supplies the term in the vote file, which does not lag with the apply thread */
     public FollowerProgress(
             long selfId,
             EngineNode engine,
             Leadership leadership,
             @Nullable PeerTransport transport,
             PeerResponses responses,
+            LongSupplier term,
             Duration electionTimeout) {
         this.selfId = selfId;
         this.engine = engine;
         this.leadership = leadership;
         this.transport = transport;
         this.responses = responses;
-        this.aliveMillis = electionTimeout.toMillis(); // long enough for several heartbeats
+        this.term = term;
+        this.aliveMillis = ElectionBackoff.UNRESPONSIVE_TIMEOUTS * electionTimeout.toMillis();
     }
 
     /** Returns the progress of each of {@code members}, or an empty list if this member is not the leader. */
@@ -70,13 +73,14 @@ public final class FollowerProgress {
 
     /** Returns the highest index up to which the member's log is known to match the leader's. */
     public long matchIndex(long memberId) {
-        return responses.view(memberId, leadership.view().term()).matchIndex();
+        return responses.view(memberId, term.getAsLong()).matchIndex();
     }
 
-    /** Returns whether the member responded within the last election timeout. */
+    /** Returns whether the member is connected, and has responded within the time that heartbeats are allowed. */
     public boolean alive(long memberId) {
         return memberId == selfId
-                || responses.view(memberId, leadership.view().term()).respondedWithin(aliveMillis);
+                || (isConnected(memberId)
+                        && responses.view(memberId, term.getAsLong()).respondedWithin(aliveMillis));
     }
 
     /**
@@ -111,20 +115,6 @@ public final class FollowerProgress {
     /** Returns whether the member responded after the {@link System#nanoTime} value {@code nanos}. */
     public boolean respondedSince(long memberId, long nanos) {
         return memberId == selfId
-                || responses.view(memberId, leadership.view().term()).silentNanos() < System.nanoTime() - nanos;
-    }
-
-    /** Returns the most up-to-date of the other voters that are responding, or 0 if there is none. */
-    public long successor(Collection<PeerId> voters) {
-        long best = 0;
-        long furthest = -1;
-        for (PeerId voter : voters) {
-            long id = PeerIds.memberId(voter);
-            if (id != selfId && alive(id) && matchIndex(id) > furthest) {
-                best = id;
-                furthest = matchIndex(id);
-            }
-        }
-        return best;
+                || responses.view(memberId, term.getAsLong()).silentNanos() < System.nanoTime() - nanos;
     }
 }

@@ -39,7 +39,7 @@ public final class Leadership {
      * blocked. The listener is called later, when SOFAJRaft steps down.
      */
     public void resign(long term) {
-        resignedTerm = term;
+        resignedTerm = Math.max(resignedTerm, term);
     }
 
     /** Returns the last term whose leadership this member gave up with {@link #resign}, or 0. */

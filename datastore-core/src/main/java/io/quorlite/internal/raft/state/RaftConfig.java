@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerEntryBytesMax the maximum size of an entry that another leader may have accepted, if that is larger
  * @param inFlightEntriesMax the maximum number of in-flight proposals on this member
  * @param inFlightBytesMax the maximum total size of in-flight proposals on this member
+ * @param ringSlots the size of each of SOFAJRaft's rings; a power of two, and at least 16
  */
 public record RaftConfig(
         Path directory,
@@ -56,7 +57,8 @@ public record RaftConfig(
         int entryBytesMax,
         int peerEntryBytesMax,
         int inFlightEntriesMax,
-        long inFlightBytesMax) {
+        long inFlightBytesMax,
+        int ringSlots) {
 
     /** The mutual TLS identity for peer connections, and the certificate check that runs after the TLS handshake. */
     public record Security(TlsIdentity identity, CertificateCheck check) {}
@@ -114,6 +116,7 @@ public record RaftConfig(
         private int peerEntryBytesMax;
         private int inFlightEntriesMax = 4_096;
         private long inFlightBytesMax = 64L << 20;
+        private int ringSlots = 1_024;
 
         private Builder(Path directory, long clusterId, Member self) {
             this.directory = directory;
@@ -193,6 +196,11 @@ public record RaftConfig(
             return this;
         }
 
+        public Builder ringSlots(int slots) {
+            ringSlots = slots;
+            return this;
+        }
+
         public Builder port(@Nullable PeerPort hostPort) {
             port = hostPort;
             return this;
@@ -217,7 +225,8 @@ public record RaftConfig(
                     entryBytesMax,
                     peerEntryBytesMax,
                     inFlightEntriesMax,
-                    inFlightBytesMax);
+                    inFlightBytesMax,
+                    ringSlots);
         }
     }
 }

@@ -73,16 +73,15 @@ public final class CommitGroupProposer implements CommitGroupLog {
      * Raft log shows whether the entry was committed. If both proposals commit, the second is a no-op. A failure of
      * this proposal does not prove that the first one failed.
      *
-     * <p>A commit group's last entry is retried even if this member has stopped leading: after a failed leadership
-     * transfer the same term continues, and nothing else would settle the group's outcome. A group whose last entry is
-     * missing is discarded when this member loses leadership.
+     * <p>The entry is also retried if no leader accepts it: after a failed leadership transfer the same term continues,
+     * and nothing else would settle the group's outcome.
      */
     private void proposeAgain(SqlEntry entry, long term) {
         var unused = proposer.proposeInTerm(entry, term).whenComplete((outcome, failure) -> {
             Kind kind = kindOf(failure);
             if (kind != null && kind.isOutcomeUnknown()) {
                 proposeAgain(entry, term);
-            } else if (isBackpressure(kind) || kind == Kind.NO_LEADER && entry.isLast()) {
+            } else if (isBackpressure(kind) || kind == Kind.NO_LEADER) {
                 later(() -> proposeAgain(entry, term));
             }
         });

@@ -2,19 +2,18 @@ package io.quorlite.internal.sql.replication;
 
 import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.membership.roles.Fitness;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.sql.storage.SqlFile;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Futures;
-import io.quorlite.replication.Member;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -26,24 +25,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a corrupt, incomplete or diverged SQL database with the leader's snapshot, while the keys and all other
  * databases stay available. Also resumes a database that was paused for lack of disk space. A leader with such a
- * database first transfers leadership. Thread-safe.
+ * database waits until its
+ * {@link #fitness} has moved the leadership. Thread-safe.
  */
 public final class SqlRebuild implements AutoCloseable {
     public static final long TICK_MILLIS = 1_000;
 
-    private static final Logger log = LoggerFactory.getLogger(SqlRebuild.class);
+    private static final Logger log = Loggers.getLogger(SqlRebuild.class);
     private static final long POLL_MILLIS = 200;
-
-    /**
-     * The minimum time between this member's leadership transfers because of an unusable SQL database. The next leader
-     * may have the same problem, and the two must not pass leadership back and forth constantly.
-     */
-    private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final String name;
     private final StoreState state;
@@ -55,8 +48,7 @@ public final class SqlRebuild implements AutoCloseable {
     private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicLong done = new AtomicLong();
     private volatile boolean closed;
-    // this field and the next are used only by the running repair attempt
-    private long handedOverNanos = System.nanoTime() - HANDOVER_NANOS;
+    private volatile Fitness fitness = Fitness.FIT;
     private String obstacle = ""; // the last logged reason why a repair could not proceed
 
     /**
@@ -94,7 +86,9 @@ public final class SqlRebuild implements AutoCloseable {
             return; // the key-value database is being rebuilt, and its snapshot replaces all SQL databases too
         }
 
-        if (isNeeded() && !closed && running.compareAndSet(false, true)) {
+        if (!isNeeded()) {
+            fitness = Fitness.FIT;
+        } else if (!closed && running.compareAndSet(false, true)) {
             try {
                 threads.execute(this::run);
             } catch (RejectedExecutionException e) {
@@ -103,8 +97,12 @@ public final class SqlRebuild implements AutoCloseable {
         }
     }
 
-    /** Returns whether a database needs a snapshot or is paused, so that this member cannot serve it. */
-    public boolean isNeeded() {
+    /** Returns the limit that the SQL databases put on this member's fitness, as of the last tick. Does not block. */
+    public Fitness fitness() {
+        return fitness;
+    }
+
+    private boolean isNeeded() {
         return !databases.needingSnapshots().isEmpty() || !databases.paused().isEmpty();
     }
 
@@ -123,14 +121,9 @@ public final class SqlRebuild implements AutoCloseable {
 
     private void attempt() throws IOException, InterruptedException, ExecutionException {
         Set<Long> needingSnapshot = new TreeSet<>(databases.needingSnapshots());
-        boolean cannotServe = resumePaused(needingSnapshot) || !needingSnapshot.isEmpty();
-        if (cannotServe
-                && replication.canFetchDatabase()
-                && replication.status().isLeader()) {
-            transferLeadership();
-            return;
-        }
-        if (needingSnapshot.isEmpty()) {
+        Fitness unlessRepairing = resumePaused(needingSnapshot) ? Fitness.DISK_FULL : Fitness.FIT;
+        fitness = needingSnapshot.isEmpty() ? unlessRepairing : Fitness.REPAIRING;
+        if (needingSnapshot.isEmpty() || (replication.canFetchDatabase() && replication.isLeader())) {
             return;
         }
         if (!replication.canFetchDatabase()) {
@@ -164,40 +157,6 @@ public final class SqlRebuild implements AutoCloseable {
             }
         }
         return lacksSpace;
-    }
-
-    /**
-     * Transfers leadership because this leader cannot serve one of its SQL databases. Voters are tried in id order,
-     * starting after this member, so that two members with unusable replicas cannot alternate forever and skip an
-     * intact third.
-     */
-    private void transferLeadership() throws InterruptedException, ExecutionException {
-        if (System.nanoTime() - handedOverNanos < HANDOVER_NANOS) {
-            return;
-        }
-        handedOverNanos = System.nanoTime();
-        log.warn("{} is transferring leadership because it cannot serve one of its SQL databases", name);
-        ExecutionException lastFailure = null;
-        for (long next : successors(replication.status().memberId(), replication.members())) {
-            try {
-                await(replication.transferLeadership(next));
-                return;
-            } catch (ExecutionException e) {
-                lastFailure = e; // possibly unreachable; try the next
-            }
-        }
-        if (lastFailure != null) {
-            throw lastFailure;
-        }
-    }
-
-    /** Returns the other voters' ids in ascending order, starting after {@code self} and wrapping around. */
-    private static List<Long> successors(long self, List<Member> members) {
-        return members.stream()
-                .filter(member -> !member.learner() && member.id() != self)
-                .map(Member::id)
-                .sorted(Comparator.comparing((Long id) -> id < self).thenComparing(Comparator.naturalOrder()))
-                .toList();
     }
 
     private void install(Path copy, Set<Long> needingSnapshot) throws IOException {

@@ -12,15 +12,23 @@ import org.junit.jupiter.api.Test;
 
 /** Member 1 is the leader, and member 2 has a higher rank. */
 class HandoverDamperTest {
-    private static final Report FIT = new Report(2, true, 7, Rank.PREFERRED, true, false);
-    private static final Report YIELDED = new Report(2, true, 7, Rank.PREFERRED, true, true);
+    private static final Report FIT = new Report(2, Responsiveness.PROMPT, 7, Rank.PREFERRED, Fitness.FIT, false);
+    private static final Report YIELDED = new Report(2, Responsiveness.PROMPT, 7, Rank.PREFERRED, Fitness.FIT, true);
 
     private final HandoverDamper damper = new HandoverDamper();
     private long nowMillis;
     private long term;
 
     private Report damp(Rank leader, Report report) {
-        return damper.damp(new Leader(1, Cause.OUTRANKED, leader, 7), List.of(report), nowMillis)
+        return damper.damp(
+                        new Leader(
+                                new Report(1, Responsiveness.PROMPT, 7, leader, Fitness.FIT, false),
+                                Cause.OUTRANKED,
+                                7,
+                                0,
+                                false),
+                        List.of(report),
+                        nowMillis)
                 .get(0);
     }
 
@@ -28,7 +36,7 @@ class HandoverDamperTest {
     private long secondsUntilTransfer(Rank leader, Report report) {
         damper.observe(++term, 0);
         long start = nowMillis;
-        while (!damp(leader, report).willing() && nowMillis - start < 3_600_000) {
+        while (!damp(leader, report).isFit(7) && nowMillis - start < 3_600_000) {
             nowMillis += 1_000;
         }
         damper.transferring(2, nowMillis);
@@ -62,7 +70,7 @@ class HandoverDamperTest {
         for (int second = 0; second < 100; second++) {
             nowMillis += 1_000;
             assertThat(damp(Rank.ORDINARY, second % 9 == 0 ? Report.missing(2) : FIT)
-                            .willing())
+                            .isFit(7))
                     .isFalse();
         }
     }

@@ -146,12 +146,25 @@ class RolePlannerPropertyTest {
         }
     }
 
+    /** Models {@link HandoverPlanner} for a leader that is about to be demoted. */
+    private static OptionalLong successor(List<RoleMember> members) {
+        List<RoleMember> staying = members.stream()
+                .filter(m -> !m.draining() && (m.wish() == null || m.wish() == Role.VOTER))
+                .toList();
+        return staying.stream().anyMatch(RoleMember::leader)
+                ? OptionalLong.empty()
+                : staying.stream()
+                        .filter(m -> m.role() == Role.VOTER && m.online() && m.caughtUp())
+                        .mapToLong(RoleMember::id)
+                        .min();
+    }
+
     /** Applies all role changes and leadership transfers, and returns the final state. */
     private static List<RoleMember> rest(List<RoleMember> group, RoleTargets targets) {
         List<RoleMember> now = group;
         List<Object> steps = new ArrayList<>();
         while (steps.size() <= STEPS_MAX) {
-            OptionalLong successor = RolePlanner.successor(now);
+            OptionalLong successor = successor(now);
             Optional<RoleChange> change = RolePlanner.next(now, targets);
             if (successor.isPresent()) {
                 steps.add(successor);

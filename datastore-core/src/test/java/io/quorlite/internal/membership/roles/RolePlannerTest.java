@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class RolePlannerTest {
@@ -220,17 +219,6 @@ class RolePlannerTest {
     }
 
     @Test
-    void choosesSuccessorForDrainingOrPinnedLeader() {
-        assertThat(RolePlanner.successor(RoleMembers.of("1 voter leader", "2 voter", "3 voter")))
-                .isEmpty();
-        assertThat(RolePlanner.successor(RoleMembers.of(
-                        "1 voter leader draining", "2 voter offline", "3 voter weight=2", "4 voter weight=1")))
-                .isEqualTo(OptionalLong.of(4));
-        assertThat(RolePlanner.successor(RoleMembers.of("1 voter leader wish=spare", "2 voter lagging", "3 standby")))
-                .isEmpty();
-    }
-
-    @Test
     void drainingSoleVoterTransfersLeadershipBeforeDemotion() {
         List<RoleMember> members = RoleMembers.of("1 voter leader draining", "2 spare");
         RoleChange first = RolePlanner.next(members, THREE_AND_ONE).orElseThrow();
@@ -238,7 +226,6 @@ class RolePlannerTest {
 
         List<RoleMember> two = RoleMembers.after(members, first);
         assertThat(RolePlanner.next(two, THREE_AND_ONE)).isEmpty();
-        assertThat(RolePlanner.successor(two)).isEqualTo(OptionalLong.of(2));
 
         assertThat(plan(THREE_AND_ONE, RoleMembers.ledBy(two, 2))).containsExactly("1 SPARE");
     }

@@ -54,10 +54,6 @@ class ElectionBackoffTest {
 
         patience.leader(true); // a new leader
         assertThat(patience.effectiveElectionMillis(500)).isEqualTo(2_000);
-        patience.leading(true);
-        assertThat(patience.effectiveElectionMillis(500))
-                .as("for a successor to take over")
-                .isEqualTo(500);
     }
 
     @Test

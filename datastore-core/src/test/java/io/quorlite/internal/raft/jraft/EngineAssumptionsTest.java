@@ -204,13 +204,14 @@ class EngineAssumptionsTest {
         }
     }
 
-    /** If this test fails, the workaround in {@link EndlessLease} is no longer needed. */
+    /** If this test fails, the workaround in {@link EngineNode#endEndlessLease} is no longer needed. */
     @Test
     void soleVoterSetsLeaderTimestampToMaxValue() throws Exception {
         try (EngineGroup group = new EngineGroup(SHORT_ELECTION_MILLIS, 0x11L).start()) {
             NodeImpl node = (NodeImpl) group.leader().node();
 
-            Polling.await("its lease is endless", () -> EndlessLease.isEndless(node));
+            Polling.await(
+                    "its lease is endless", () -> new EngineInternals(node).leaderContactMillis() == Long.MAX_VALUE);
         }
     }
 

@@ -1,8 +1,11 @@
 package io.quorlite.internal.raft.transport;
 
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,6 +33,7 @@ public final class FaultyNetwork implements AutoCloseable {
     });
     private final Random random;
     private final Set<Link> cut = new HashSet<>();
+    private final Map<Long, PeerTransport> transports = new ConcurrentHashMap<>();
     private double faultRate;
     private int lostKind = -1;
 
@@ -55,6 +59,15 @@ public final class FaultyNetwork implements AutoCloseable {
     /** Returns whether the request selected by {@link #loseNext} has been dropped. */
     public synchronized boolean hasLost() {
         return lostKind == -1;
+    }
+
+    void register(PeerTransport transport) {
+        transports.put(transport.config().memberId(), transport);
+    }
+
+    /** Closes a member's port and connections, as the death of its process would. The member must be restarted. */
+    public void kill(long memberId) {
+        Objects.requireNonNull(transports.get(memberId)).close();
     }
 
     public synchronized void heal() {

@@ -26,6 +26,7 @@ public final class FaultyTransport extends PeerTransport {
         super(config, book, admission);
         this.network = network;
         this.self = config.memberId();
+        network.register(this);
     }
 
     @Override

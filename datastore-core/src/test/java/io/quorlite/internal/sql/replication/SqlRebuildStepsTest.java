@@ -6,16 +6,15 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.internal.membership.roles.Fitness;
 import io.quorlite.internal.node.MemberNode;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -42,11 +41,10 @@ class SqlRebuildStepsTest {
 
     /** A scripted group of three voters and a learner. */
     private static final class Group extends ScriptedReplication {
-        final List<Long> asked = new ArrayList<>();
+
         long self = 1;
         long leader = 1;
 
-        long silent;
         int copiesWanted;
 
         @Override
@@ -74,15 +72,6 @@ class SqlRebuildStepsTest {
         @Override
         public boolean canFetchDatabase() {
             return true;
-        }
-
-        @Override
-        public CompletableFuture<Void> transferLeadership(long memberId) {
-            asked.add(memberId);
-            return memberId == silent
-                    ? CompletableFuture.failedFuture(
-                            new ReplicationException(ReplicationException.Kind.MEMBERSHIP, "it does not answer"))
-                    : CompletableFuture.completedFuture(null);
         }
     }
 
@@ -112,32 +101,20 @@ class SqlRebuildStepsTest {
         Objects.requireNonNull(databases.get(1)).markCorrupt(new CorruptDatabaseException("made by a test"));
     }
 
-    private void tick() {
+    private Fitness tick() {
         MemberNode node = DatastoreAccess.node(store);
-        new SqlRebuild("m", node.state(), node.log().applied(), group, databases, Runnable::run).tick();
-    }
-
-    /**
-     * Otherwise two members that each lack a different database could alternate, and never pick the member that has
-     * both.
-     */
-    @Test
-    void transfersLeadershipRoundRobin() {
-        markCorrupt();
-        for (long leader = 1; leader <= 3; leader++) {
-            group.self = leader;
-            group.leader = leader;
-            tick();
-        }
-        assertThat(group.asked).containsExactly(2L, 3L, 1L);
+        SqlRebuild rebuild = new SqlRebuild("m", node.state(), node.log().applied(), group, databases, Runnable::run);
+        rebuild.tick();
+        return rebuild.fitness();
     }
 
     @Test
-    void leadershipTransferSkipsUnreachableVoter() {
+    void leaderLowersItsFitnessInsteadOfFetchingSnapshot() {
+        assertThat(tick()).isEqualTo(Fitness.FIT);
         markCorrupt();
-        group.silent = 2;
-        tick();
-        assertThat(group.asked).containsExactly(2L, 3L);
+
+        assertThat(tick()).isEqualTo(Fitness.REPAIRING);
+        assertThat(group.copiesWanted).isZero();
     }
 
     @Test
@@ -150,6 +127,5 @@ class SqlRebuildStepsTest {
         tick();
 
         assertThat(group.copiesWanted).isOne();
-        assertThat(group.asked).isEmpty();
     }
 }

@@ -116,14 +116,14 @@ public final class Probes {
 
     /**
      * Reads a key. A linearizable check also fails if the member is stalled: reads need no disk, so they would succeed
-     * while every write hangs. A serializable check ignores stalls, because a restart does not cure them.
+     * while every write hangs. A serializable check fails only if the member is stuck, because a restart does not
+     * cure other stalls.
      */
     private CompletableFuture<String> read(ReadLevel level) {
-        if (level == ReadLevel.LINEARIZABLE) {
-            for (Impairment impairment : source.impairments()) {
-                if (impairment.kind().isStall()) {
-                    return done(impairment.description());
-                }
+        for (Impairment impairment : source.impairments()) {
+            if (impairment.kind() == Impairment.Kind.STUCK
+                    || (level == ReadLevel.LINEARIZABLE && impairment.kind().isStall())) {
+                return done(impairment.description());
             }
         }
         return source.read(level).handle((ignored, failure) -> failure == null ? OK : StatusMapper.message(failure));

@@ -63,6 +63,14 @@ class ProbesTest {
     }
 
     @Test
+    void stuckMemberFailsLiveness() {
+        source.impairments = List.of(new Impairment(Impairment.Kind.STUCK, 0, Duration.ZERO, "it is stuck"));
+
+        assertThat(get("/livez").status()).isEqualTo(503);
+        assertThat(get("/livez").body()).contains("it is stuck");
+    }
+
+    @Test
     void blockedPortIsNamedWithoutFailingReadiness() {
         source.impairments =
                 List.of(new Impairment(Impairment.Kind.PORT_BLOCKED, 2, Duration.ZERO, "cannot connect to n2"));

@@ -1,0 +1,73 @@
+package io.quorlite.internal.raft.membership;
+
+import io.quorlite.sofajraft.protobuf.Message;
+import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesRequest;
+import io.quorlite.sofajraft.rpc.RpcRequests.InstallSnapshotRequest;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Stops this member if a leader's log contradicts the entries that this member has applied. Raft rules that out, unless
+ * a voter has forgotten acknowledged entries. SOFAJRaft would acknowledge the leader's entries without comparing their
+ * terms. Thread-safe; reads no disk.
+ */
+public final class AppliedHistory {
+    private record Applied(long index, long term) {}
+
+    private final LongSupplier currentTerm;
+    private final Consumer<Throwable> fatal;
+    private volatile Applied last = new Applied(0, 0);
+
+    /** @param currentTerm supplies the term in the vote file */
+    public AppliedHistory(LongSupplier currentTerm, Consumer<Throwable> fatal) {
+        this.currentTerm = currentTerm;
+        this.fatal = fatal;
+    }
+
+    /** Records a committed entry before it is applied. Called at startup, and then only by the apply thread. */
+    public void applying(long index, long term) {
+        if (index > last.index() && term > 0) {
+            last = new Applied(index, term);
+        }
+    }
+
+    /** Returns whether a Raft request agrees with the applied entries. If not, stops this member. */
+    public boolean admits(Message request) {
+        if (request instanceof InstallSnapshotRequest install) {
+            return admits(
+                    install.getTerm(),
+                    install.getMeta().getLastIncludedIndex(),
+                    install.getMeta().getLastIncludedTerm());
+        }
+        if (request instanceof AppendEntriesRequest append) {
+            long previous = append.getPrevLogIndex();
+            boolean agrees = admits(append.getTerm(), previous, append.getPrevLogTerm());
+            for (int i = 0; agrees && i < append.getEntriesCount() && previous + i < last.index(); i++) {
+                agrees = admits(
+                        append.getTerm(), previous + i + 1, append.getEntries(i).getTerm());
+            }
+            return agrees;
+        }
+        return true;
+    }
+
+    /**
+     * Returns whether the leader of {@code leaderTerm} can have an entry of {@code term} at {@code index}. If not, stops
+     * this member. Terms never decrease along a log, so the last applied entry is enough to decide.
+     */
+    public boolean admits(long leaderTerm, long index, long term) {
+        Applied own = last; // read before the current term, which is then at least the term of the entry's commit
+        boolean conflicts = (index <= own.index() && term > own.term()) || (index >= own.index() && term < own.term());
+        if (!conflicts || leaderTerm < Math.max(own.term(), currentTerm.getAsLong())) {
+            return true; // a deposed leader may lack committed entries
+        }
+        fatal.accept(
+                new HistoryConflictException("the cluster has lost committed writes: this member has applied entry "
+                        + own.index() + " of term " + own.term() + ", but the leader has entry " + index + " of term "
+                        + term
+                        + ". Another member was probably started from an older disk image. This member's directory still has"
+                        + " those writes; keep a copy. Then remove this member and add it again or, to continue with its data"
+                        + " instead, stop the other members and run: node-agent recover force-single"));
+        return false;
+    }
+}

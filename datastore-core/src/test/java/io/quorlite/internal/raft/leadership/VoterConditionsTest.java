@@ -1,0 +1,24 @@
+package io.quorlite.internal.raft.leadership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.internal.membership.roles.Candidacy.Rank;
+import io.quorlite.internal.membership.roles.Fitness;
+import io.quorlite.internal.membership.roles.HandoverPlanner.Report;
+import io.quorlite.internal.membership.roles.Responsiveness;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+class VoterConditionsTest {
+    @Test
+    void extendsTheReportOfRelease04() {
+        byte[] former = HexFormat.of().parseHex("010000000000000009020001");
+        Report full = new Report(2, Responsiveness.PROMPT, 9, Rank.PREFERRED, Fitness.DISK_FULL, true);
+        byte[] encoded = VoterConditions.encode(full);
+
+        assertThat(encoded).startsWith(former);
+        assertThat(VoterConditions.decode(2, ByteBuffer.wrap(encoded))).isEqualTo(full);
+        assertThat(VoterConditions.decode(2, ByteBuffer.wrap(former))).isEqualTo(full.withFitness(Fitness.RELUCTANT));
+    }
+}
