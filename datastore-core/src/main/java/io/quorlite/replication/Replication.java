@@ -82,7 +82,9 @@ public interface Replication extends AutoCloseable {
         return List.of();
     }
 
-    /** Returns the IDs of the voters with a recently stalled disk or apply thread. Only the leader knows all of them. */
+    /**
+     * Returns the IDs of the voters with a recently stalled disk or apply thread. Only the leader knows all of them.
+     */
     default Set<Long> stalledVoters() {
         return Set.of();
     }

@@ -9,8 +9,8 @@ import io.quorlite.internal.raft.state.ObservedLogStorage;
 import java.util.function.BooleanSupplier;
 
 /**
- * The rules that restrict a member's votes beyond SOFAJRaft's. In particular, the member denies all votes until it knows
- * a Raft configuration, because SOFAJRaft would otherwise vote for any candidate.
+ * The rules that restrict a member's votes beyond SOFAJRaft's. In particular, the member denies all votes until it
+ * knows a Raft configuration, because SOFAJRaft would otherwise vote for any candidate.
  *
  * @param eligible tests whether the member may be a candidate
  */

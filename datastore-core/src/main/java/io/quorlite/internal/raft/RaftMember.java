@@ -172,7 +172,7 @@ final class RaftMember {
         this.changes = new MemberChanges(engine, leadership, membership, progress, memberWorker);
         this.proposals = new Proposals(engine, leadership, transport, config);
         this.leaderRequests = new LeaderRequests(replica, leadership, transport, config.forwardTimeout());
-        this.history = new AppliedHistory(votes::getTerm, failures::fatal);
+        this.history = new AppliedHistory(config.directory(), votes::getTerm, failures::fatal);
         Duration barrierTimeout = config.electionTimeout().multipliedBy(2);
         this.barriers = new ReadBarriers(
                 new LeaderRounds(engine, leadership, changes::inProgress, timer, barrierTimeout),
@@ -346,7 +346,7 @@ final class RaftMember {
 
     /** Returns whether SOFAJRaft may handle a peer's request. A full disk or log ring does not reject heartbeats. */
     private boolean admits(Message request) {
-        if ((leadershipLoop != null && leadershipLoop.isFenced()) || !history.admits(request)) {
+        if (failed() || (leadershipLoop != null && leadershipLoop.isFenced()) || !history.admits(request)) {
             return false;
         }
         boolean hasEntries = request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0;

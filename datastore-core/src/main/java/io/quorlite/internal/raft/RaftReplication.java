@@ -5,6 +5,7 @@ import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.raft.log.VoteStore;
+import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.membership.Incarnations;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.snapshot.SnapshotRecord;
@@ -54,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * directory/members       {@link MemberRegistry}
  * directory/moves         addresses that were changed while the member was stopped
  * directory/incarnations  {@link Incarnations}
+ * directory/lost-writes   {@link AppliedHistory}; exists only after a conflict
  * staging                 snapshots in transit; outgoing ones are deleted at startup
  * </pre>
  */
@@ -136,6 +138,7 @@ public final class RaftReplication implements Replication {
         if (member != null || closed) {
             throw new IllegalStateException("Raft replication has already been started or closed");
         }
+        AppliedHistory.requireNoConflict(config.directory());
         prepareDirectories();
         member = begin(replica);
         this.replica = replica;

@@ -6,6 +6,7 @@ import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.ReadOnlyDisk;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.raft.log.VoteStore;
+import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.snapshot.SnapshotRecord;
 import io.quorlite.internal.raft.transport.AddressBook;
@@ -152,6 +153,7 @@ public final class StoppedMember {
             long next = opened.log.getLastLogIndex() + 1;
             require(opened.log.appendEntries(List.of(alone(next, term), data(next + 1, term, removal))) == 2, failure);
             registry.applyEntry(removal);
+            AppliedHistory.clearConflict(directory);
         }
     }
 

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that application code fails only its own watch or call, even if it throws a checked exception, as Kotlin can. */
+/**
+ * Tests that application code fails only its own watch or call, even if it throws a checked exception, as Kotlin can.
+ */
 class ApplicationFailureTest {
     private Datastore store;
 

@@ -16,6 +16,7 @@ import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ReadBarriersTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final AppliedHistory history = new AppliedHistory(() -> 1, failure -> {});
+    private final AppliedHistory history = new AppliedHistory(Path.of("unused"), () -> 1, failure -> {});
     private final EngineNode engine = new EngineNode("ended", PeerIds.of(1));
     private final Leadership leadership = new Leadership(view -> {});
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();

@@ -165,7 +165,9 @@ public final class RunningNode {
         }
     }
 
-    /** Ends the process if stopping hangs. That is as safe as a crash, because acknowledged writes are in the Raft log. */
+    /**
+     * Ends the process if stopping hangs. That is as safe as a crash, because acknowledged writes are in the Raft log.
+     */
     private void haltAtDeadline() {
         try {
             TimeUnit.SECONDS.sleep(STOP_TIMEOUT.toSeconds());

@@ -71,7 +71,9 @@ public final class HandoverPlanner {
         }
     }
 
-    /** Returns the most urgent reason for a leader to look for a successor without a request, or null if it has none. */
+    /**
+     * Returns the most urgent reason for a leader to look for a successor without a request, or null if it has none.
+     */
     public static @Nullable Cause cause(boolean diskStalled, boolean applyStalled, Candidacy own) {
         if (diskStalled || applyStalled) {
             return diskStalled ? Cause.DISK_STALLED : Cause.APPLY_STALLED;
@@ -146,7 +148,9 @@ public final class HandoverPlanner {
                 .allMatch(voters -> working.stream().filter(voters::contains).count() > voters.size() / 2);
     }
 
-    /** Orders the successors, best first. Equal voters follow in ID order after the leader, so that each gets a turn. */
+    /**
+     * Orders the successors, best first. Equal voters follow in ID order after the leader, so that each gets a turn.
+     */
     private static Comparator<Report> order(Leader leader) {
         Comparator<Report> merit = Comparator.comparing(
                         (Report each) -> each.responsiveness().isAtLeast(Responsiveness.SLOW))

@@ -82,8 +82,8 @@ public final class EngineNode {
     }
 
     /**
-     * Replaces the queue of the apply thread. Call it when SOFAJRaft requests its log store: SOFAJRaft has then created its
-     * own queue, but has not passed that queue to any component.
+     * Replaces the queue of the apply thread. Call it when SOFAJRaft requests its log store: SOFAJRaft has then created
+     * its own queue, but has not passed that queue to any component.
      */
     public void installApplyRing() {
         internals.setApplier(applyRing);
@@ -172,8 +172,8 @@ public final class EngineNode {
     }
 
     /**
-     * Returns whether a follower can accept entries. SOFAJRaft checks for one slot in the log ring, but may need two. It
-     * would then wait under the node's lock, which the log thread needs to free a slot.
+     * Returns whether a follower can accept entries. SOFAJRaft checks for one slot in the log ring, but may need two.
+     * It would then wait under the node's lock, which the log thread needs to free a slot.
      */
     public boolean hasLogCapacity() {
         DirectAppends direct = appends;
@@ -252,9 +252,9 @@ public final class EngineNode {
     }
 
     /**
-     * Works around a SOFAJRaft bug after which a former leader neither starts elections nor grants pre-votes. A sole voter
-     * sets the time of its last leader contact to {@code Long.MAX_VALUE}, and does so again right after it has stepped
-     * down while adding an unreachable voter. Takes the node's lock, and so waits for a step-down in progress.
+     * Works around a SOFAJRaft bug after which a former leader neither starts elections nor grants pre-votes. A sole
+     * voter sets the time of its last leader contact to {@code Long.MAX_VALUE}, and does so again right after it has
+     * stepped down while adding an unreachable voter. Takes the node's lock, and so waits for a step-down in progress.
      */
     public void endEndlessLease() {
         if (!node.isLeader() && internals.leaderContactMillis() == Long.MAX_VALUE) {

@@ -13,7 +13,9 @@ import io.quorlite.replication.ReplicationException.Kind;
  * never ends and resumes within one term. Confined to the watchdog thread.
  */
 final class LeadershipTransfer {
-    /** The election timeouts after which a transfer gives up on a target that is still catching up, or on an election. */
+    /**
+     * The election timeouts after which a transfer gives up on a target that is still catching up, or on an election.
+     */
     private static final int LONG_TIMEOUTS = 20;
 
     private enum Stage {

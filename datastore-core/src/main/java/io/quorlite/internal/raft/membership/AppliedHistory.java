@@ -1,27 +1,53 @@
 package io.quorlite.internal.raft.membership;
 
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.sofajraft.protobuf.Message;
 import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.InstallSnapshotRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Stops this member if a leader's log contradicts the entries that this member has applied. Raft rules that out, unless
  * a voter has forgotten acknowledged entries. SOFAJRaft would acknowledge the leader's entries without comparing their
- * terms. Thread-safe; reads no disk.
+ * terms. Thread-safe; uses the disk only after a conflict.
+ *
+ * <p>A marker file then keeps the member from starting, because a later snapshot would replace its data.
  */
 public final class AppliedHistory {
+    private static final String MARKER = "lost-writes";
+    private static final String ADVICE = ". Another member was probably started from an older disk image. This member's"
+            + " directory still has those writes; keep a copy. Then remove this member and add it again or, to"
+            + " continue with its data instead, stop the other members and run: node-agent recover force-single";
+
     private record Applied(long index, long term) {}
 
+    private final Path directory;
     private final LongSupplier currentTerm;
     private final Consumer<Throwable> fatal;
     private volatile Applied last = new Applied(0, 0);
 
     /** @param currentTerm supplies the term in the vote file */
-    public AppliedHistory(LongSupplier currentTerm, Consumer<Throwable> fatal) {
+    public AppliedHistory(Path directory, LongSupplier currentTerm, Consumer<Throwable> fatal) {
         this.currentTerm = currentTerm;
+        this.directory = directory;
         this.fatal = fatal;
+    }
+
+    /** Throws if the member with this Raft directory has found a conflict before. */
+    public static void requireNoConflict(Path directory) throws HistoryConflictException {
+        if (Files.exists(directory.resolve(MARKER))) {
+            throw new HistoryConflictException(
+                    "the cluster has lost committed writes, as recorded in " + directory.resolve(MARKER) + ADVICE);
+        }
+    }
+
+    /** Lets the member start again, after its history has become the cluster's. */
+    public static void clearConflict(Path directory) throws IOException {
+        DurableFile.delete(directory.resolve(MARKER));
     }
 
     /** Records a committed entry before it is applied. Called at startup, and then only by the apply thread. */
@@ -52,8 +78,8 @@ public final class AppliedHistory {
     }
 
     /**
-     * Returns whether the leader of {@code leaderTerm} can have an entry of {@code term} at {@code index}. If not, stops
-     * this member. Terms never decrease along a log, so the last applied entry is enough to decide.
+     * Returns whether the leader of {@code leaderTerm} can have an entry of {@code term} at {@code index}. If not,
+     * stops this member. Terms never decrease along a log, so the last applied entry is enough to decide.
      */
     public boolean admits(long leaderTerm, long index, long term) {
         Applied own = last; // read before the current term, which is then at least the term of the entry's commit
@@ -61,13 +87,15 @@ public final class AppliedHistory {
         if (!conflicts || leaderTerm < Math.max(own.term(), currentTerm.getAsLong())) {
             return true; // a deposed leader may lack committed entries
         }
-        fatal.accept(
-                new HistoryConflictException("the cluster has lost committed writes: this member has applied entry "
-                        + own.index() + " of term " + own.term() + ", but the leader has entry " + index + " of term "
-                        + term
-                        + ". Another member was probably started from an older disk image. This member's directory still has"
-                        + " those writes; keep a copy. Then remove this member and add it again or, to continue with its data"
-                        + " instead, stop the other members and run: node-agent recover force-single"));
+        HistoryConflictException conflict = new HistoryConflictException(
+                "the cluster has lost committed writes: this member has applied entry " + own.index() + " of term "
+                        + own.term() + ", but the leader has entry " + index + " of term " + term + ADVICE);
+        try {
+            DurableFile.replace(directory.resolve(MARKER), conflict.getMessage() + "\n");
+        } catch (IOException e) {
+            conflict.addSuppressed(e);
+        }
+        fatal.accept(conflict);
         return false;
     }
 }

@@ -368,9 +368,9 @@ public final class MemberChanges {
     }
 
     /**
-     * Checks that a majority of {@code voters}, the voters after a membership change, stores entries now. Otherwise the new
-     * configuration could not commit the change, and the cluster would be stuck in joint consensus. Earlier responses
-     * do not count, because a member may have just been stopped. Neither do heartbeats, which need no disk.
+     * Checks that a majority of {@code voters}, the voters after a membership change, stores entries now. Otherwise the
+     * new configuration could not commit the change, and the cluster would be stuck in joint consensus. Earlier
+     * responses do not count, because a member may have just been stopped. Neither do heartbeats, which need no disk.
      */
     private void requireMajority(String what, List<PeerId> voters) throws ReplicationException, InterruptedException {
         Map<Long, Long> matched =

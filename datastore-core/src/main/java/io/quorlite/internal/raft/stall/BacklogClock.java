@@ -8,7 +8,9 @@ import java.util.Deque;
  * {@link StallClock}. Not thread-safe.
  */
 final class BacklogClock {
-    /** The most observations that are remembered. Entries that arrive beyond this limit appear younger than they are. */
+    /**
+     * The most observations that are remembered. Entries that arrive beyond this limit appear younger than they are.
+     */
     private static final int ARRIVALS_MAX = 1_024;
 
     private record Arrival(long index, long millis) {}

@@ -2,8 +2,10 @@ package io.quorlite.internal.raft.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,9 +22,10 @@ class AppliedHistoryTest {
         "6, 10, 6, false",
         "5, 11, 2, false"
     })
-    void stopsOnlyIfCurrentLeaderContradictsAppliedEntry(long leaderTerm, long index, long term, boolean admitted) {
+    void stopsOnlyIfCurrentLeaderContradictsAppliedEntry(
+            long leaderTerm, long index, long term, boolean admitted, @TempDir Path directory) {
         List<Throwable> failures = new ArrayList<>();
-        AppliedHistory history = new AppliedHistory(() -> 5, failures::add);
+        AppliedHistory history = new AppliedHistory(directory, () -> 5, failures::add);
         history.applying(10, 3);
 
         assertThat(history.admits(leaderTerm, index, term)).isEqualTo(admitted);

@@ -10,6 +10,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.FileTrees;
@@ -261,8 +264,13 @@ class CombinedFaultsTest {
         assertThatThrownBy(leader.store().terminated()::join)
                 .hasMessageContaining("the cluster has lost committed writes");
         leader.store().close();
-        cluster.isolate(leader);
-        leader.start();
-        assertThat(leader.raft().lastIndex()).isGreaterThanOrEqualTo(revision);
+        assertThatThrownBy(leader::start).hasMessageContaining("the cluster has lost committed writes");
+        QuorumLoss.forceNewGroup(leader.config.directory(), 7);
+        try (Datastore survivor = Datastore.open(DatastoreConfig.builder(leader.config.directory())
+                .name(leader.config.name())
+                .clusterToken(leader.config.clusterToken())
+                .build())) {
+            assertThat(get(survivor.checkLinearizable())).isGreaterThanOrEqualTo(revision);
+        }
     }
 }

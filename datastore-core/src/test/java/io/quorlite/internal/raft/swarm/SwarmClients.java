@@ -93,7 +93,9 @@ final class SwarmClients implements AutoCloseable {
         }
     }
 
-    /** Renews a lease at random times, some too late, until it ends. It must outlive each acknowledged renewal's TTL. */
+    /**
+     * Renews a lease at random times, some too late, until it ends. It must outlive each acknowledged renewal's TTL.
+     */
     private void holdLease(SplittableRandom random) throws InterruptedException {
         long id = numbers.incrementAndGet();
         long renewedNanos = System.nanoTime();

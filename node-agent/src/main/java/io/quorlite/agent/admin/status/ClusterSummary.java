@@ -78,10 +78,12 @@ final class ClusterSummary {
         }
     }
 
-    /** The result of querying a member's status: the status, the reason why the query failed, or both if the
-     * status came over the peer connection instead.
+    /**
+     * The result of querying a member's status: the status, the reason why the query failed, or both if the status came
+     * over the peer connection instead.
      *
-     * @param witness the name of a member that reaches the queried member although this node does not; otherwise empty */
+     * @param witness the name of a member that reaches the queried member although this node does not; otherwise empty
+     */
     record MemberResponse(@Nullable NodeStatus status, String failure, String witness) {
         static final MemberResponse NOT_ASKED = new MemberResponse(null, "");
 
