@@ -163,8 +163,9 @@ final class RaftMember {
         // On a slow disk, the election timeout expires while a vote is written. Give the candidate time to use that
         // vote.
         Duration afterVote = config.electionTimeout().dividedBy(2);
-        this.backoff =
-                new ElectionBackoff(membership::hasConnectedQuorum, () -> mayStand() && votes.isIdleFor(afterVote));
+        this.backoff = new ElectionBackoff(
+                membership::hasConnectedQuorum,
+                () -> mayStand() && (leadership.view().leaderId() != 0 || votes.isIdleFor(afterVote)));
         CommitNotifier notifier = new CommitNotifier(selfId);
         this.options = new QuorliteNodeOptions(transport, backoff, notifier);
         this.progress = new FollowerProgress(
