@@ -20,6 +20,7 @@ import io.quorlite.replication.ReplicationException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -242,21 +243,27 @@ class ProposerTest {
     /** Memory may be available again a moment later, and nothing else would restart sending. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void sendsNextCommandAfterOutOfMemory(boolean alsoToSaySo) {
+    void sendsNextCommandAfterOutOfMemory(boolean whileBatching) {
         ScriptedReplication poor = new ScriptedReplication() {
             private boolean failed;
 
             @Override
             public void propose(byte[] entry, ProposalListener listener) {
-                if (!failed) {
+                if (!failed && !whileBatching) {
                     failed = true;
-                    throw new SimulatedOutOfMemory(alsoToSaySo);
+                    throw new SimulatedOutOfMemory();
                 }
                 super.propose(entry, listener);
             }
         };
-        Proposer failing = new Proposer(poor, ORIGIN, 1_000, () -> now);
-        if (alsoToSaySo) {
+        AtomicInteger clockReads = new AtomicInteger();
+        Proposer failing = new Proposer(poor, ORIGIN, 1_000, () -> {
+            if (whileBatching && clockReads.incrementAndGet() == 2) { // the first read sets the deadline
+                throw new SimulatedOutOfMemory();
+            }
+            return now;
+        });
+        if (whileBatching) {
             assertThatThrownBy(() -> failing.propose(put(1))).isInstanceOf(SimulatedOutOfMemory.class);
         } else {
             CompletableFuture<Outcome> first = failing.propose(put(1));
@@ -271,20 +278,6 @@ class ProposerTest {
     /** A stand-in for {@code OutOfMemoryError}, which would abort the test run. */
     private static final class SimulatedOutOfMemory extends Error {
         private static final long serialVersionUID = 1;
-
-        private final boolean alsoToSaySo;
-
-        SimulatedOutOfMemory(boolean alsoToSaySo) {
-            this.alsoToSaySo = alsoToSaySo;
-        }
-
-        @Override
-        public String getMessage() {
-            if (alsoToSaySo) {
-                throw this;
-            }
-            return "made by a test";
-        }
     }
 
     private CompletableFuture<Outcome> propose(int number) {

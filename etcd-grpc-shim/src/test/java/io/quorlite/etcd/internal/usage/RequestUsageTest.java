@@ -123,8 +123,8 @@ class RequestUsageTest {
     }
 
     private List<String> lines() {
+        LogQueue.flush();
         synchronized (log) {
-            LogQueue.flush();
             return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
         }
     }
