@@ -150,8 +150,9 @@ public interface Replication extends AutoCloseable {
     CompletableFuture<Void> compactLog();
 
     /**
-     * Transfers leadership to {@code memberId}. If {@code memberId} is 0, chooses the voter that the leader preference
-     * ranks best or, failing that, the most up-to-date voter. Completes when the transfer is done.
+     * Transfers leadership to {@code memberId}. If {@code memberId} is 0, chooses the healthiest voter that is not
+     * lagging, and the best by the leader preference among equals. Completes when another member is known to lead. An
+     * unhealthy target passes the leadership on.
      */
     CompletableFuture<Void> transferLeadership(long memberId);
 

@@ -160,8 +160,7 @@ final class RaftMember {
         this.leadership = new Leadership(this::leadershipChanged);
         this.membership = new Membership(selfId, registry, log, replica, transport, initial);
         this.lostTailPolicy = new LostLogTailPolicy(config.self().name(), log, replica, log.getLastLogIndex());
-        // On a slow disk, the election timeout expires while a vote is written. Give the candidate time to use that
-        // vote.
+        // A slow write of a vote outlasts the election timeout. The candidate needs time to use that vote.
         Duration afterVote = config.electionTimeout().dividedBy(2);
         this.backoff = new ElectionBackoff(
                 membership::hasConnectedQuorum,

@@ -29,8 +29,7 @@ import org.slf4j.Logger;
 /**
  * Replaces a corrupt, incomplete or diverged SQL database with the leader's snapshot, while the keys and all other
  * databases stay available. Also resumes a database that was paused for lack of disk space. A leader with such a
- * database waits until its
- * {@link #fitness} has moved the leadership. Thread-safe.
+ * database lowers its {@link #fitness}, and waits for another voter to take over. Thread-safe.
  */
 public final class SqlRebuild implements AutoCloseable {
     public static final long TICK_MILLIS = 1_000;
