@@ -18,9 +18,9 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.StoreClient;
 import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.internal.codec.StatusMapper;
-import io.quorlite.etcd.internal.usage.UsageCall;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
+import io.quorlite.server.internal.grpc.AuditLog;
 import io.quorlite.watch.WatchSink;
 import io.quorlite.watch.WatchStream;
 import java.security.cert.X509Certificate;
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates every gRPC call, and rejects the call if the method's rule in {@link CallRules} forbids it.
+ * Administrative and denied calls go to the {@link AuditLog}.
  *
  * <p>Permissions that depend on the request, such as key ranges, are checked by the store. Services must therefore use
  * the caller's {@link StoreClient} from this class, never the {@link Datastore} directly.
@@ -56,6 +57,9 @@ public final class AuthInterceptor implements ServerInterceptor {
      */
     private static final Context.Key<Boolean> UNKNOWN_TOKEN = Context.key("strange-token");
 
+    private static final Context.Key<AuditedCall<?, ?>> CALL = Context.key("audited-call");
+
+    private final AuditLog audit = new AuditLog();
     private final Datastore store;
     private final AccessConfig config;
     private final CallerTokens tokens;
@@ -82,6 +86,12 @@ public final class AuthInterceptor implements ServerInterceptor {
         return named == null ? anonymous : named;
     }
 
+    /** Returns an action that logs a denial within the current streaming call. The action may run on any thread. */
+    public static Runnable denialOfCurrentCall() {
+        AuditedCall<?, ?> call = CALL.get();
+        return call == null ? () -> {} : call::denied;
+    }
+
     /** Opens a watch stream for the caller of the current gRPC call. */
     public WatchStream watch(WatchSink sink) {
         return UNKNOWN_TOKEN.get() == null ? store().watch(sink) : new RejectingWatchStream(sink, store::revision);
@@ -105,9 +115,17 @@ public final class AuthInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         String token = token(headers);
-        if (token == null && !store.logins().areNeeded()) {
+        boolean unchecked = token == null && !store.logins().areNeeded();
+        if (unchecked && !CallRules.isAudited(call.getMethodDescriptor().getFullMethodName())) {
             return next.startCall(call, headers);
         }
+        AuditedCall<Q, R> audited = new AuditedCall<>(call, audit);
+        return audited.observing(
+                unchecked ? next.startCall(audited, headers) : authenticate(token, audited, headers, next));
+    }
+
+    private <Q, R> ServerCall.Listener<Q> authenticate(
+            @Nullable String token, AuditedCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         CallRules rule = CallRules.of(call.getMethodDescriptor().getFullMethodName());
         if (token == null || rule == CallRules.ANYBODY) {
             return begin(rule, callerOf(CallOrigin.of(call)), call, headers, next);
@@ -134,15 +152,15 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
 
     private <Q, R> ServerCall.Listener<Q> begin(
-            CallRules rule, Caller caller, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        UsageCall.identify(call, caller);
+            CallRules rule, Caller caller, AuditedCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        call.identify(caller);
         StoreClient client = store.client(caller);
         try {
             rule.require(client.rights());
         } catch (AuthException denied) {
             return reject(call, StatusMapper.of(denied));
         }
-        return Contexts.interceptCall(Context.current().withValue(CLIENT, client), call, headers, next);
+        return Contexts.interceptCall(Context.current().withValues(CLIENT, client, CALL, call), call, headers, next);
     }
 
     private static <Q, R> ServerCall.Listener<Q> reject(ServerCall<Q, R> call, Status status) {
@@ -172,7 +190,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     private <Q, R> ServerCall.Listener<Q> begin(
             CallRules rule,
             CompletableFuture<Optional<Caller>> found,
-            ServerCall<Q, R> call,
+            AuditedCall<Q, R> call,
             Metadata headers,
             ServerCallHandler<Q, R> next) {
         if (!store.logins().areNeeded()) {
@@ -188,7 +206,8 @@ public final class AuthInterceptor implements ServerInterceptor {
             return begin(rule, caller.get(), call, headers, next);
         }
         return rule == CallRules.WATCH
-                ? Contexts.interceptCall(Context.current().withValue(UNKNOWN_TOKEN, true), call, headers, next)
+                ? Contexts.interceptCall(
+                        Context.current().withValues(UNKNOWN_TOKEN, true, CALL, call), call, headers, next)
                 : reject(call, StatusMapper.INVALID_TOKEN);
     }
 

@@ -5,6 +5,8 @@ import static java.util.Map.entry;
 import io.quorlite.auth.AuthException;
 import io.quorlite.auth.Rights;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -89,6 +91,20 @@ public enum CallRules {
             entry("grpc.health.v1.Health/Watch", ANYBODY),
             entry("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", ANYBODY),
             entry("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", ANYBODY));
+
+    static final String LOGIN = "etcdserverpb.Auth/Authenticate";
+    static final String ALARM = "etcdserverpb.Maintenance/Alarm";
+
+    /** The methods for root, except those that only read and the compaction, which a kube-apiserver repeats. */
+    private static final Set<String> AUDITED = TABLE.keySet().stream()
+            .filter(method -> method.equals(ALARM)
+                    || (TABLE.get(method) == ROOT && !method.matches(".*/(Compact|Hash|HashKV|UserList|RoleList)")))
+            .collect(Collectors.toUnmodifiableSet());
+
+    /** Returns whether a method makes an administrative change or copies the data. */
+    static boolean isAudited(String method) {
+        return AUDITED.contains(method);
+    }
 
     /** Returns the full method names of a service, given the service's fully qualified name. */
     public static Stream<String> methodsOf(String service) {

@@ -34,6 +34,15 @@ public final class HranaAuthenticator {
      */
     public CompletableFuture<Optional<HranaCaller>> authenticate(
             String token, CallOrigin origin, boolean tokenRequired) {
+        return identify(token, origin, tokenRequired).thenApply(found -> {
+            if (found.isEmpty() || origin.monitoringOnly()) {
+                usage.sqlDenials().denied(origin.client(), "sql", "");
+            }
+            return found;
+        });
+    }
+
+    private CompletableFuture<Optional<HranaCaller>> identify(String token, CallOrigin origin, boolean tokenRequired) {
         if (origin.monitoringOnly()) {
             return CompletableFuture.completedFuture(
                     Optional.of(new HranaCaller("monitoring", database -> SqlPermissions.Level.NONE)));

@@ -202,4 +202,15 @@ public final class StatusMapper {
             case CORRUPT -> Status.DATA_LOSS.withDescription("etcdserver: corrupt cluster");
         };
     }
+
+    /** Returns whether a status rejects a caller's credentials or permissions. etcd uses several codes for that. */
+    public static boolean isDenial(Status status) {
+        String text = status.getDescription();
+        return switch (status.getCode()) {
+            case PERMISSION_DENIED, UNAUTHENTICATED -> true;
+            case INVALID_ARGUMENT, UNKNOWN ->
+                text != null && (text.contains(": authentication failed") || text.endsWith("user name is empty"));
+            default -> false;
+        };
+    }
 }

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorlite.auth.AuthException;
+import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.internal.codec.WatchEncoder;
@@ -44,6 +45,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private final WatchMemory memory;
     private final Function<WatchSink, WatchStream> store;
     private final Consumer<WatchCall> onEnd;
+    private final Runnable auditDenial = AuthInterceptor.denialOfCurrentCall();
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean requestDue;
     private volatile RequestPhases usage = RequestPhases.NONE;
@@ -198,6 +200,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     @Override
     public void denied(long watchId, RuntimeException reason, long revision) {
+        auditDenial.run();
         synchronized (fragmented) {
             if (watchId == WatchMessage.NO_WATCH) {
                 pendingCreates.poll();

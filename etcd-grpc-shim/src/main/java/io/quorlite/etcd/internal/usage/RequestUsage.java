@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorlite.auth.Caller;
 import io.quorlite.server.internal.flow.ClientName;
+import io.quorlite.server.internal.grpc.AuditLog;
 import io.quorlite.server.internal.sql.SqlObserver;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -20,6 +21,7 @@ import java.util.function.Predicate;
  * {@link #configure} is called. Thread-safe.
  */
 public final class RequestUsage {
+    private final AuditLog sqlDenials = new AuditLog();
     private final UsageCounters counters;
     private final SlowStatements statements;
     private final SlowLog slowLog;
@@ -90,5 +92,9 @@ public final class RequestUsage {
     /** Returns the observer of one client's SQL calls, which count under {@code caller}'s name if it has one. */
     public SqlObserver sqlOf(ClientName client, Caller caller) {
         return new SqlUsage(this, caller instanceof Caller.User user ? client.withUser(user.name()) : client);
+    }
+
+    public AuditLog sqlDenials() {
+        return sqlDenials;
     }
 }

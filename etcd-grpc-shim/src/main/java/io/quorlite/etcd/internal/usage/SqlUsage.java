@@ -53,6 +53,11 @@ record SqlUsage(RequestUsage usage, ClientName client) implements SqlObserver {
         }
     }
 
+    @Override
+    public void denied(String database) {
+        usage.sqlDenials().denied(client, "sql", "database:" + database);
+    }
+
     private void count(byte[] database, long received, long sent) {
         if (!usage.isCounting()) {
             return;

@@ -27,6 +27,14 @@ public record ClientName(byte[] user, byte[] address) {
         return new ClientName(user.getBytes(StandardCharsets.UTF_8), address.getBytes(StandardCharsets.UTF_8));
     }
 
+    public String userText() {
+        return new String(user, StandardCharsets.UTF_8);
+    }
+
+    public String addressText() {
+        return new String(address, StandardCharsets.UTF_8);
+    }
+
     public ClientName withUser(String name) {
         return new ClientName(name.getBytes(StandardCharsets.UTF_8), address);
     }

@@ -36,6 +36,7 @@ public record HranaCaller(String identity, SqlPermissions permissions, SqlObserv
 
     void requireAccess(String database) throws HranaException {
         if (permissions.on(database) == SqlPermissions.Level.NONE) {
+            observer.denied(database);
             throw HranaException.of(AuthorizedSession.denied(database));
         }
     }

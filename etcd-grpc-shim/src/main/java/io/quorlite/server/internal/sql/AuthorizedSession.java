@@ -39,6 +39,7 @@ public final class AuthorizedSession implements Session {
         return (name, create) -> {
             SqlPermissions.Level level = permissions.on(name);
             if (level == SqlPermissions.Level.NONE) {
+                observer.denied(name);
                 throw denied(name);
             }
             SessionSource source = all.find(name, create && level == SqlPermissions.Level.WRITE);
@@ -75,6 +76,7 @@ public final class AuthorizedSession implements Session {
         }
         if (level == SqlPermissions.Level.NONE || writable && level != SqlPermissions.Level.WRITE) {
             session.rollback();
+            observer.denied(database);
             throw denied(database);
         }
     }

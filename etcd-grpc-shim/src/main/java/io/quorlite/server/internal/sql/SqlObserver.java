@@ -25,4 +25,7 @@ public interface SqlObserver {
 
     /** Reports a further page of a result. */
     default void fetched(byte[] database, Page page) {}
+
+    /** Reports that the client has no access to a database. */
+    default void denied(String database) {}
 }

@@ -67,6 +67,7 @@ public final class AdminServer implements AutoCloseable {
     private final HandlerThreads threads = new HandlerThreads();
     private final RejectionLog rejections =
             new RejectionLog(LOG, REJECTIONS_LOGGED_PER_MINUTE, Duration.ofMinutes(1), System::nanoTime);
+    private final AdminAudit audit = new AdminAudit();
     private final List<EventLoopGroup> loops = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
 
@@ -144,7 +145,7 @@ public final class AdminServer implements AutoCloseable {
                                 .addLast(new FlowControlHandler()) // one request at a time, even if pipelined
                                 .addLast(new RequestTimeoutHandler(timeouts, unauthenticated))
                                 .addLast(new ChunkedWriteHandler()) // streams files with flow control
-                                .addLast(new RequestHandler(routes, threads, rejections));
+                                .addLast(new RequestHandler(routes, threads, rejections, audit));
                     }
                 });
         try {

@@ -45,8 +45,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final Routes routes;
     private final HandlerThreads threads;
     private final RejectionLog rejections;
+    private final AdminAudit audit;
 
-    RequestHandler(Routes routes, HandlerThreads threads, RejectionLog rejections) {
+    RequestHandler(Routes routes, HandlerThreads threads, RejectionLog rejections, AdminAudit audit) {
+        this.audit = audit;
         this.routes = routes;
         this.threads = threads;
         this.rejections = rejections;
@@ -76,10 +78,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         AdminRequest request = request(ctx.channel(), http, uri, match);
         if (CrossSiteRequests.isCrossSiteWrite(request.method(), http.headers())) {
+            audit.denied(match.route(), request);
             respond(ctx, forbidden(request, "cross-site requests from a browser may not make changes", ""), false);
             return;
         }
         if (!request.caller().isAllowed(match.route().access())) {
+            audit.denied(match.route(), request);
             String needed =
                     match.route().access() == AdminCaller.Access.METRICS ? "a metrics-only or admin" : "an admin";
             respond(
@@ -94,7 +98,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                     .answer()
                     .dispatch(request, threads)
                     .exceptionally(failure -> failed(request, failure))
-                    .thenAccept(reply -> ctx.executor().execute(() -> respond(ctx, reply, keepAlive)));
+                    .thenAccept(reply -> {
+                        audit.completed(match.route(), request, reply);
+                        ctx.executor().execute(() -> respond(ctx, reply, keepAlive));
+                    });
         } catch (RejectedExecutionException e) {
             respond(ctx, error(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again"), keepAlive);
         }

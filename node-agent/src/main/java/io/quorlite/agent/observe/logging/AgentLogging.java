@@ -11,6 +11,7 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.server.internal.grpc.AuditLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,7 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
         Level level = Level.toLevel(configuration.logLevel());
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             setLevel(context, level);
+            context.getLogger(AuditLog.LOGGER).setLevel(Level.INFO); // a lower log level must not hide changes
         }
     }
 
