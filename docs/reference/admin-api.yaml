@@ -944,7 +944,7 @@ paths:
     post:
       operationId: shareContinuousBackupSettings
       tags: [Backup and restore]
-      summary: Make this node's values of some settings of the continuous backup the cluster's
+      summary: Make this node's values of some settings the cluster's
       x-access: operate
       requestBody:
         required: true
@@ -999,6 +999,10 @@ paths:
         - $ref: '#/components/parameters/UnreachableMembers'
         - $ref: '#/components/parameters/BeforeFinalize'
         - $ref: '#/components/parameters/BumpRevision'
+        - name: continues
+          in: query
+          description: A value for `backup.continuous.continues`, which is set after the restore.
+          schema: {type: string}
       requestBody:
         required: true
         content:
@@ -1048,6 +1052,25 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/RestorePlan'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/restore/policy:
+    get:
+      operationId: getPolicyRecords
+      tags: [Backup and restore]
+      summary: Get the cluster's policy and settings, to compare them with a backup's
+      x-access: operate
+      x-internal: true
+      responses:
+        '200':
+          description: The values of system records in Base64, by name.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [records]
+                properties:
+                  records: {type: object, additionalProperties: {type: string}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/restore/keys:
@@ -2058,6 +2081,9 @@ components:
         drill:
           $ref: '#/components/schemas/DrillStatus'
           description: Absent if drills are off and none was run.
+        fork:
+          type: string
+          description: Why a restore cannot choose between this cluster's timeline and another one. Absent if it can.
     ContinuousNodeProblem:
       description: A node that could not upload, or whose passphrase file or clock is wrong.
       type: object

@@ -57,7 +57,7 @@ class ArchitectureTest {
             storage.files:
             storage.sqlite:
             storage.disk:      storage.sqlite
-            storage.directory: kvstore.. raft.. sql.storage storage.. system
+            storage.directory: command kvstore.. mvcc raft.. sql.storage storage.. system
             kvstore..:         auth lease mvcc statemachine storage.bundle storage.sqlite system
             raft..:            membership.roles metrics storage.files
             raft.jraft:        raft.transport

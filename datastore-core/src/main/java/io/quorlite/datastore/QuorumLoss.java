@@ -13,6 +13,9 @@ import java.nio.file.Path;
  *
  * <p>Acknowledged writes are in the logs of a majority. Those that did not reach the survivor are lost. Every entry in
  * the survivor's log takes effect, whether or not it was acknowledged.
+ *
+ * <p>The new cluster skips at least a billion revisions and compacts the history, as after a restore. Revisions and
+ * fencing tokens therefore do not repeat, and watchers must list their keys again.
  */
 public final class QuorumLoss {
     private QuorumLoss() {}

@@ -12,6 +12,7 @@ import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.storage.directory.DivergedMarker;
 import io.quorlite.internal.storage.directory.InterruptedRecovery;
 import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.directory.RestoreRevision;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -62,7 +63,7 @@ class QuorumLossTest {
             assertThat(GrowingCluster.voters(survivor)).containsExactly("n3");
             assertThat(cluster.directory("n3").resolve("identity.before-" + MemberIdentity.hex(before.clusterId())))
                     .exists();
-            assertThat(put(survivor, "after", "1")).isEqualTo(WRITES + 2);
+            assertThat(put(survivor, "after", "1")).isGreaterThan(RestoreRevision.REVISIONS_SKIPPED);
 
             try (Datastore old = Datastore.open(cluster.config("n2").build())) {
                 assertThat(FailureKinds.kindOf(old.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
@@ -80,6 +81,23 @@ class QuorumLossTest {
             await("the newcomer to lead", () -> GrowingCluster.id(cluster.leader()) == 4);
             put(cluster.leader(), "later", "1");
             assertThat(cluster.leader().members()).hasSize(3);
+        }
+    }
+
+    @Test
+    void laggingSurvivorReusesNoRevisionOfTheLostMembers() throws Exception {
+        try (GrowingCluster cluster = three()) {
+            cluster.stop("n3");
+            write(cluster, WRITES);
+            long lostToken = put(cluster.leader(), "lock", "held");
+            cluster.stop("n1");
+            cluster.stop("n2");
+
+            QuorumLoss.forceNewGroup(cluster.directory("n3"), NEW_CLUSTER);
+
+            Datastore survivor = cluster.open("n3", cluster.config("n3").build());
+            assertThat(put(survivor, "lock", "held")).isGreaterThan(lostToken);
+            assertThat(survivor.status().compactRevision()).isGreaterThan(lostToken);
         }
     }
 
@@ -111,7 +129,7 @@ class QuorumLossTest {
 
             assertHasAllWrites(survivor);
             assertThat(survivor.status().clusterId()).isEqualTo(NEW_CLUSTER);
-            assertThat(put(survivor, "after", "1")).isEqualTo(WRITES + 2);
+            assertThat(put(survivor, "after", "1")).isGreaterThan(RestoreRevision.REVISIONS_SKIPPED);
         }
     }
 

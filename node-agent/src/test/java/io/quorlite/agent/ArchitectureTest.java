@@ -28,21 +28,22 @@ import org.jspecify.annotations.NullMarked;
 class ArchitectureTest {
     /** The packages that each package may import, besides {@code support.error}, {@code support.progress} and {@code support.records}. A name includes its subpackages. */
     private static final String IMPORTS = """
-            admin:              cluster.join cluster.pki cluster.token data.backup host.config observe.activity observe.tracing support.http support.kubernetes
+            admin:              cluster.join cluster.pki cluster.settings cluster.token data.backup host.config observe.activity observe.tracing support.http support.kubernetes
             cluster.join:       cluster.pki cluster.token host.config support.http
             cluster.pki:
             cluster.recover:    admin cluster.pki host.config node support.http
+            cluster.settings:   data.backup.targets host.config support.http
             cluster.token:      cluster.pki
             cluster.upgrade:    admin data.backup data.migration host.config host.service host.sysinfo node support.http
-            data.backup:        host.config support.http
-            data.keys:          admin support.http
-            data.migration:     cluster.pki data.keys host.config
-            data.restore:       admin cluster.pki data.backup data.keys host.config host.service node sql.databases sql.shell support.http support.kubernetes
-            etcd:               admin cluster.pki host.config node observe.logging support.http
+            data.backup:        cluster.settings host.config support.http
+            data.keys:          admin host.config support.http
+            data.migration:     admin cluster.pki data.keys host.config
+            data.restore:       admin cluster.pki cluster.settings data.backup data.keys host.config host.service node sql.databases sql.shell support.http support.kubernetes
+            etcd:               admin cluster.pki data.restore host.config node observe.logging support.http
             host.config:
             host.service:       host.config
             host.sysinfo:       host.config
-            node:               admin cluster.join cluster.pki cluster.token data.backup host.config host.service host.sysinfo observe.activity observe.logging observe.tracing support.http
+            node:               admin cluster.join cluster.pki cluster.settings cluster.token data.backup host.config host.service host.sysinfo observe.activity observe.logging observe.tracing support.http
             observe.activity:   data.backup host.config support.http support.kubernetes
             observe.inspection: admin cluster.pki host.config host.service host.sysinfo support.http
             observe.logging:    host.config

@@ -12,6 +12,7 @@ import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.bundle.CorruptBundleException;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberSettings;
+import io.quorlite.internal.storage.directory.RestoreRevision;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
@@ -34,11 +35,8 @@ import org.slf4j.Logger;
  * table {@code backup}, followed by a line with a SHA-256 checksum. The file name has no significance. Stateless.
  */
 public final class BackupFiles {
-    /**
-     * The number of revisions by which a restore raises the backup's revision, as etcd recommends. The gap exceeds what
-     * the cluster is expected to have written since the backup, so no revision is reused.
-     */
-    public static final long REVISIONS_SKIPPED = 1_000_000_000;
+    /** See {@link RestoreRevision#REVISIONS_SKIPPED}. */
+    public static final long REVISIONS_SKIPPED = RestoreRevision.REVISIONS_SKIPPED;
 
     private static final Logger log = Loggers.getLogger(BackupFiles.class);
     private static final String TEMPORARY_SUFFIX = ".part";
@@ -240,21 +238,6 @@ public final class BackupFiles {
                     directory);
         }
         return restored[0];
-    }
-
-    /**
-     * Returns a restored cluster's first revision, chosen so that no client has seen it. It is the backup's revision
-     * plus a multiple of {@link #REVISIONS_SKIPPED}, far above {@code newestSeenRevision}. {@link RestoreRevision}
-     * falls back on this method if the revision that it derives from the wall clock is not above
-     * {@code newestSeenRevision}.
-     *
-     * @param revision the backup's revision
-     * @param newestSeenRevision the newest revision that clients are known to have seen
-     */
-    public static long firstRevision(long revision, long newestSeenRevision) {
-        long since = Math.max(0, newestSeenRevision - revision);
-        long times = 1 + (since + REVISIONS_SKIPPED / 2) / REVISIONS_SKIPPED;
-        return revision + times * REVISIONS_SKIPPED;
     }
 
     /**

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.text.Normalizer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -115,6 +116,22 @@ public final class Passphrase {
         return Stream.of(text, textOfRelease02, BYTE_ORDER_MARK + text)
                 .distinct()
                 .toList();
+    }
+
+    /** Returns a sentence about invisible properties that may explain a mismatch, or an empty string. */
+    public String peculiarity() {
+        if (text.startsWith(BINARY)) {
+            return "The passphrase is not valid UTF-8; check the file's encoding.";
+        }
+        if (text.matches("(?sU)\\s.*|.*\\s")) {
+            return "The passphrase has a leading or trailing space, which is part of it.";
+        }
+        if (!Normalizer.isNormalized(text, Normalizer.Form.NFKC) || text.matches("(?s).*\\p{Cf}.*")) {
+            return "The passphrase has an unusual Unicode form, such as a separate accent (NFD) or an invisible character.";
+        }
+        return Normalizer.isNormalized(text, Normalizer.Form.NFD)
+                ? ""
+                : "The passphrase has composed Unicode characters (NFC); the original may have separate accents (NFD).";
     }
 
     /** Returns whether both passphrases derive the same keys for new backups. */

@@ -137,8 +137,9 @@ public final class StoppedMember {
      *
      * @param appliedIndex the database's durable applied index. If the log ends before that index, the log is reset to
      *     start after it. This can happen on a leader, which may apply entries before its own log has them on disk
+     * @param commands entries for the state machine, which are applied before any entry of the new cluster
      */
-    public void becomeSurvivor(long appliedIndex, long appliedTerm) throws IOException {
+    public void becomeSurvivor(long appliedIndex, long appliedTerm, List<byte[]> commands) throws IOException {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         try (Opened opened = new Opened(
                 Disk.local(), SegmentedLogStorage.open(directory.resolve("log"), LogOptions.DEFAULT, failure::set))) {
@@ -151,7 +152,9 @@ public final class StoppedMember {
             MemberRegistry registry = registry();
             byte[] removal = registry.entryOfSurvivor(self);
             long next = opened.log.getLastLogIndex() + 1;
-            require(opened.log.appendEntries(List.of(alone(next, term), data(next + 1, term, removal))) == 2, failure);
+            List<LogEntry> entries = new ArrayList<>(List.of(alone(next, term), data(next + 1, term, removal)));
+            commands.forEach(command -> entries.add(data(next + entries.size(), term, command)));
+            require(opened.log.appendEntries(entries) == entries.size(), failure);
             registry.applyEntry(removal);
             AppliedHistory.clearConflict(directory);
         }

@@ -41,16 +41,10 @@ public record PrefixQuota(Bytes prefix, long bytes, long keys, long writesPerSec
 
     /** Returns the quotas among {@code records}, in the order of their prefixes. Skips records that are not valid quotas. */
     public static List<PrefixQuota> in(List<SystemRecord> records) {
-        return recordsIn(records).stream()
-                .flatMap(record -> decode(record).stream())
-                .sorted(Comparator.comparing(PrefixQuota::prefix))
-                .toList();
-    }
-
-    /** Returns the system records of quotas among {@code records}. */
-    public static List<SystemRecord> recordsIn(List<SystemRecord> records) {
         return records.stream()
                 .filter(record -> record.name().startsWith(RECORDS))
+                .flatMap(record -> decode(record).stream())
+                .sorted(Comparator.comparing(PrefixQuota::prefix))
                 .toList();
     }
 

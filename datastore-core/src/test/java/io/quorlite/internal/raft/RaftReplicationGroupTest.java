@@ -280,7 +280,8 @@ class RaftReplicationGroupTest {
             trio.stop(survivor);
             Member alone = trio.members().get(survivor - 1);
 
-            new StoppedMember(directory.resolve("raft" + survivor), alone, trio.members()).becomeSurvivor(0, 0);
+            new StoppedMember(directory.resolve("raft" + survivor), alone, trio.members())
+                    .becomeSurvivor(0, 0, List.of());
             trio.start(alone, List.of(alone));
             proposeUntilApplied(trio.replica(survivor), trio.raft(survivor), "alone", new HashSet<>());
 

@@ -48,7 +48,7 @@ class StoppedMemberTest {
         log.shutdown();
         StoppedMember stopped = new StoppedMember(raftDirectory, self, List.of(self));
 
-        stopped.becomeSurvivor(applied, term);
+        stopped.becomeSurvivor(applied, term, List.of());
         StoppedMember.Position position = stopped.position();
         assertThat(position.lastIndex()).isEqualTo(applied + 2);
         assertThat(position.committedIndex()).isEqualTo(applied);
@@ -81,8 +81,8 @@ class StoppedMemberTest {
             long last = stopped.position().lastIndex();
             assertThat(stopped.position().members()).hasSize(3);
 
-            stopped.becomeSurvivor(0, 0);
-            stopped.becomeSurvivor(0, 0); // repeated, as after a crash
+            stopped.becomeSurvivor(0, 0, List.of());
+            stopped.becomeSurvivor(0, 0, List.of()); // repeated, as after a crash
 
             assertThat(stopped.position().lastIndex()).isEqualTo(last + 4);
             assertThat(stopped.position().members()).extracting(Member::id).containsExactly((long) leader);

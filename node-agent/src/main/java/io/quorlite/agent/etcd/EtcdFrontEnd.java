@@ -14,9 +14,11 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.MAX_CONCURRENT_STREAMS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.MAX_LEARNERS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.WAL_DIR;
 
+import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.routes.DefragRoute;
 import io.quorlite.agent.admin.routes.DefragRoute.DefragResult;
+import io.quorlite.agent.data.restore.FounderRestore;
 import io.quorlite.agent.etcd.flags.EtcdUrl;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
@@ -26,6 +28,7 @@ import io.quorlite.agent.etcd.peer.PeerServer;
 import io.quorlite.agent.etcd.takeover.EtcdSetup;
 import io.quorlite.agent.etcd.takeover.Placeholder;
 import io.quorlite.agent.etcd.takeover.Takeover;
+import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.agent.node.FrontEnd;
@@ -55,6 +58,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -149,7 +153,8 @@ final class EtcdFrontEnd implements FrontEnd {
     }
 
     @Override
-    public Datastore openStore(DatastoreConfig.Builder config) throws IOException, InterruptedException {
+    public boolean prepare(Configuration configuration) throws IOException, InterruptedException {
+        FounderRestore founder = FounderRestore.in(folder, configuration, folder.config());
         EtcdPeerPort peers = listeners.peers();
         boolean hasEtcdData = Takeover.hasEtcdData(folder.root(), setup(flags));
         if (hasEtcdData || isFirstStart() || replicas.isPresent()) {
@@ -158,8 +163,14 @@ final class EtcdFrontEnd implements FrontEnd {
         boolean wiped = Placeholder.isMissing(folder.root()) && !isFirstStart();
         Takeover.run(folder.root(), setup(flags), peers.client(), peers.routes(), () -> PeerServer.start(peers));
         moveAsideIfReplaced(wiped);
-        bootstrap = MemberBootstrap.of(flags, folder, peers);
-        bootstrap.configure(config);
+        bootstrap = MemberBootstrap.of(flags, folder, peers, founder);
+        return founder.hasRestored();
+    }
+
+    @Override
+    public Datastore openStore(DatastoreConfig.Builder config) throws IOException {
+        EtcdPeerPort peers = listeners.peers();
+        Objects.requireNonNull(bootstrap).configure(config);
         Datastore store = Datastore.open(config.clientUrls(clientUrls).build(), host);
         placeholder = Placeholder.keep(folder.root());
         peers.routes().put(ClusterListing.PATH, () -> Reply.text(200, Json.write(ClusterListing.of(store))));
@@ -257,6 +268,12 @@ final class EtcdFrontEnd implements FrontEnd {
     public NodeStatus.Addresses addresses() {
         return new NodeStatus.Addresses(
                 clientUrls, flags.urls(LISTEN_PEER_URLS).get(0).target(), null);
+    }
+
+    @Override
+    public List<ClusterStatus.Warning> warnings() {
+        String problem = keeper == null ? "" : keeper.scaledBelowQuorum();
+        return problem.isEmpty() ? List.of() : List.of(new ClusterStatus.Warning("W-REPLICAS", problem));
     }
 
     @Override

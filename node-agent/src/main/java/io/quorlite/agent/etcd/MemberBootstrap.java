@@ -7,6 +7,9 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_STATE;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_TOKEN;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 
+import io.quorlite.agent.data.restore.FounderRestore;
+import io.quorlite.agent.data.restore.RecoverySequence;
+import io.quorlite.agent.data.restore.SurvivorRecovery;
 import io.quorlite.agent.etcd.ClusterListing.Listed;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.flags.UnsupportedFlag;
@@ -16,6 +19,8 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -24,7 +29,6 @@ import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +62,7 @@ record MemberBootstrap(
      *
      * @throws AgentException if the member must not start
      */
-    static MemberBootstrap of(FlagValues flags, DataFolder folder, EtcdPeerPort port)
+    static MemberBootstrap of(FlagValues flags, DataFolder folder, EtcdPeerPort port, FounderRestore founder)
             throws IOException, InterruptedException {
         boolean joins = flags.choice(INITIAL_CLUSTER_STATE, "new", "existing").equals("existing");
         if (folder.hasData()) {
@@ -68,7 +72,8 @@ record MemberBootstrap(
                 .resolve(FORCE_NEW_CLUSTER.key())); // a leftover force-new-cluster request must not apply to later data
         Optional<Replicas> replicas = Replicas.of(flags);
         if (replicas.isPresent()) {
-            return new ReplicaBootstrap(replicas.get(), port).await();
+            MemberBootstrap bootstrap = new ReplicaBootstrap(replicas.get(), port, folder, founder).await();
+            return founder.hasRestored() ? resume(flags, folder) : bootstrap;
         }
         flags.unsupported().forEach((flag, value) -> {
             if (flag.handling() == UnsupportedFlag.Handling.REFUSED_AT_BOOTSTRAP && !flag.isOff(value)) {
@@ -80,18 +85,44 @@ record MemberBootstrap(
         if (joins) {
             return join(cluster, token, port);
         }
-        return foundOrRejoin(cluster, token, port);
+        if (cluster.others().isEmpty()) {
+            founder.await(
+                    soleMember(folder, cluster.self().name(), cluster.self().peerAddress()));
+            return founder.hasRestored() ? resume(flags, folder) : foundOrRejoin(cluster, token, port, null);
+        }
+        return foundOrRejoin(
+                cluster,
+                token,
+                port,
+                founder.objection("To restore it, start one member with only itself in " + INITIAL_CLUSTER
+                        + ", and then add the others."));
+    }
+
+    /** Returns the configuration of a restored cluster's first member. */
+    static DatastoreConfig soleMember(DataFolder folder, String name, PeerAddress address) {
+        return DatastoreConfig.builder(folder.root())
+                .name(name)
+                .peerListen(address)
+                .peerAdvertise(address)
+                .build();
     }
 
     /**
      * Handles {@code --initial-cluster-state=new}: founds the cluster, or joins it if a running peer shows that this
      * member was added again. A launcher such as a StatefulSet always passes that state, even to a member that was
      * removed and added again.
+     *
+     * @param objection the error to throw if no other member is running, or null
      */
-    private static MemberBootstrap foundOrRejoin(InitialCluster cluster, String token, EtcdPeerPort port)
+    private static MemberBootstrap foundOrRejoin(
+            InitialCluster cluster, String token, EtcdPeerPort port, @Nullable AgentException objection)
             throws InterruptedException {
         Member self = cluster.self();
-        for (ClusterListing listing : ClusterListing.fetchAll(port.client(), cluster.otherAddresses())) {
+        List<ClusterListing> listings = ClusterListing.fetchAll(port.client(), cluster.otherAddresses());
+        if (objection != null && listings.isEmpty()) {
+            throw objection;
+        }
+        for (ClusterListing listing : listings) {
             Optional<Listed> founder = listing.member(self.id());
             Optional<Listed> added = founder.isPresent() ? Optional.empty() : listing.at(self.peerAddress());
             if (added.isPresent()) {
@@ -138,15 +169,19 @@ record MemberBootstrap(
         }
     }
 
-    private static MemberBootstrap resume(FlagValues flags, DataFolder folder) throws IOException {
+    private static MemberBootstrap resume(FlagValues flags, DataFolder folder)
+            throws IOException, InterruptedException {
+        Path request = folder.root().resolve(FORCE_NEW_CLUSTER.key());
+        if (flags.isOn(FORCE_NEW_CLUSTER) || Files.exists(request)) {
+            LogPosition old = QuorumLoss.inspect(folder.root());
+            if (old.members().size() != 1) {
+                RecoverySequence.run(new SurvivorRecovery(folder, old), () -> true)
+                        .log();
+            }
+        }
         try (StoppedDirectory directory = StoppedDirectory.open(folder.root())) {
             if (!directory.identity().name().equals(flags.text(NAME))) {
                 directory.rename(flags.text(NAME));
-            }
-            Path request = folder.root().resolve(FORCE_NEW_CLUSTER.key());
-            if ((flags.isOn(FORCE_NEW_CLUSTER) || Files.exists(request))
-                    && directory.position().members().size() != 1) {
-                directory.formNewGroup(new SecureRandom().nextLong(1, Long.MAX_VALUE));
             }
             DurableFile.delete(request);
             MemberIdentity identity = directory.identity();

@@ -1,7 +1,9 @@
 package io.quorlite.agent.etcd;
 
+import io.quorlite.agent.data.restore.FounderRestore;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.agent.etcd.peer.PeerServer;
+import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.http.Json;
@@ -20,9 +22,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings a {@linkplain Replicas declared member} with an empty directory into its cluster. The member asks every peer to
  * add it, until the leader does so. Only the first member founds a cluster, and only after every other member has
- * responded that it is empty too. Nothing is stored meanwhile, so a restart begins again, with another ID.
+ * responded that it is empty too, with the data of its backup if there is one.
+ * Nothing is stored meanwhile, so a restart begins again, with another ID.
  */
-record ReplicaBootstrap(Replicas replicas, EtcdPeerPort port) {
+record ReplicaBootstrap(Replicas replicas, EtcdPeerPort port, DataFolder folder, FounderRestore founder) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaBootstrap.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 300;
@@ -51,7 +54,7 @@ record ReplicaBootstrap(Replicas replicas, EtcdPeerPort port) {
     }
 
     /** Asks each peer once. Returns null if the member must wait, and adds the reasons to {@code obstacles}. */
-    private @Nullable MemberBootstrap attempt(List<String> obstacles) throws IOException {
+    private @Nullable MemberBootstrap attempt(List<String> obstacles) throws IOException, InterruptedException {
         int count = replicas.count();
         int own = replicas.ordinal();
         if (own >= count) {
@@ -84,6 +87,10 @@ record ReplicaBootstrap(Replicas replicas, EtcdPeerPort port) {
             obstacles.add(replicas.name(peer) + " (" + obstacle + ")");
         }
         if (own != 0 || empty != count - 1) {
+            return null;
+        }
+        if (!founder.attempt(MemberBootstrap.soleMember(folder, replicas.name(0), address))) {
+            obstacles.add("the backup is not restored yet");
             return null;
         }
         LOG.info("founding a new cluster, because all {} members are empty", count);

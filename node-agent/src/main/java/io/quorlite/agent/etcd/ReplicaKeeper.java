@@ -13,12 +13,14 @@ import io.quorlite.datastore.MemberOrders;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.members.ExpectedMember;
+import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -45,6 +47,7 @@ final class ReplicaKeeper implements AutoCloseable {
     private final Datastore store;
     private final EtcdPeerPort port;
     private final ScaleDown scaleDown = new ScaleDown();
+    private volatile String scaledBelowQuorum = "";
     private final ReentrantLock changing = new ReentrantLock();
     private final Thread thread = DaemonThreads.create("replicas", this::run);
 
@@ -194,6 +197,34 @@ final class ReplicaKeeper implements AutoCloseable {
         }
     }
 
+    /** Returns the remedy if a scale-down has cost the quorum, or else an empty string. */
+    String scaledBelowQuorum() {
+        return scaledBelowQuorum;
+    }
+
+    private void noteScaleDown(int count, Set<Long> surplus) {
+        List<Member> voters =
+                store.members().stream().filter(member -> !member.learner()).toList();
+        long kept =
+                voters.stream().filter(voter -> !surplus.contains(voter.id())).count();
+        int former = IntStream.range(0, Replicas.MAX)
+                        .filter(each -> voters.stream()
+                                .anyMatch(voter -> voter.peerAddress().equals(replicas.address(each))))
+                        .max()
+                        .orElse(0)
+                + 1;
+        String problem = voters.isEmpty()
+                        || kept > voters.size() / 2
+                        || store.recentReplication().leaderId() != 0
+                ? ""
+                : "the replicas were scaled down to " + count + ", which leaves no quorum of the " + voters.size()
+                        + " voters. Scale back up to " + former + " replicas, and keep their volumes.";
+        if (!problem.isEmpty() && !problem.equals(scaledBelowQuorum)) {
+            LOG.error("{}", problem);
+        }
+        scaledBelowQuorum = problem;
+    }
+
     private void removeSurplus() throws IOException, InterruptedException {
         int count = replicas.count();
         List<String> beyond = IntStream.range(count, Replicas.MAX)
@@ -202,6 +233,7 @@ final class ReplicaKeeper implements AutoCloseable {
         Map<Long, Listed> surplus = ClusterListing.known(store).stream()
                 .filter(member -> beyond.contains(member.address()))
                 .collect(Collectors.toMap(Listed::id, member -> member));
+        noteScaleDown(count, surplus.keySet());
         boolean leads = store.recentReplication().isLeader();
         for (long id :
                 scaleDown.due(count, surplus.keySet(), member -> leads && !isReachable(member), System.nanoTime())) {

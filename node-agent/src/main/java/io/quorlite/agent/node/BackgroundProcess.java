@@ -115,7 +115,8 @@ public final class BackgroundProcess {
         Files.createDirectories(folder.root());
         List<String> command = new ArrayList<>(launcher());
         command.addAll(List.of("run", "--data-dir", folder.root().toString()));
-        return start(command, variables -> {}, folder.root());
+        Map<String, String> memory = MemoryVariables.remembered(folder);
+        return start(command, variables -> memory.forEach(variables::putIfAbsent), folder.root());
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.quorlite.agent.node;
 
+import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.routes.DefragRoute;
+import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
@@ -9,6 +11,7 @@ import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  * membership.
  */
 public interface FrontEnd extends DefragRoute.Peers, AutoCloseable {
+    /**
+     * Decides how the member enters its cluster, and prepares its directory. May block without a time limit.
+     *
+     * @return whether a backup was restored, which may have changed the configuration files
+     */
+    boolean prepare(Configuration configuration) throws IOException, InterruptedException;
+
     /** Completes the configuration with the member's identity and peer port, and opens the store. */
     Datastore openStore(DatastoreConfig.Builder config) throws IOException, InterruptedException;
 
@@ -31,6 +41,9 @@ public interface FrontEnd extends DefragRoute.Peers, AutoCloseable {
             throws IOException, InterruptedException;
 
     NodeStatus.Addresses addresses();
+
+    /** Returns the status warnings about the launcher's declarations. */
+    List<ClusterStatus.Warning> warnings();
 
     /** Returns the earliest expiry time of the node's certificates, or null if it has none. */
     @Nullable Instant certificateExpiry();

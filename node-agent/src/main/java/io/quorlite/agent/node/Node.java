@@ -20,6 +20,7 @@ import io.quorlite.agent.admin.status.StatusSource;
 import io.quorlite.agent.cluster.join.Admissions;
 import io.quorlite.agent.cluster.join.JoinReconciler;
 import io.quorlite.agent.cluster.pki.CaRecords;
+import io.quorlite.agent.cluster.settings.ClusterSettings;
 import io.quorlite.agent.data.backup.BackupScheduler;
 import io.quorlite.agent.data.backup.BackupSettings;
 import io.quorlite.agent.data.backup.continuous.ContinuousBackup;
@@ -38,7 +39,6 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -94,6 +94,15 @@ final class Node implements AutoCloseable {
             throws IOException, InterruptedException {
         Deque<AutoCloseable> components = new ArrayDeque<>();
         try {
+            if (frontEnd != null && register(components, frontEnd).prepare(configuration)) {
+                Configuration restored = reloader.get();
+                return start(
+                        NodeSettings.ofFrontEnd(restored, settings.dataDirectory()),
+                        restored,
+                        reloader,
+                        frontEnd,
+                        components);
+            }
             return start(settings, configuration, reloader, frontEnd, components);
         } catch (IOException | InterruptedException | RuntimeException e) {
             closeAll(components);
@@ -113,9 +122,7 @@ final class Node implements AutoCloseable {
         if (security != null) {
             security.requireCurrentCluster();
         }
-        if (frontEnd != null) {
-            register(components, frontEnd);
-        }
+
         Datastore store = register(
                 components,
                 frontEnd == null
@@ -125,21 +132,26 @@ final class Node implements AutoCloseable {
         AgentLogging.setOrigin(settings.name(), NodeRecord.hex(store.status().clusterId()));
         UpgradeCleanup.deleteOnFinalize(store, folder);
         register(components, RunFiles.create(folder));
+        if (frontEnd == null) {
+            MemoryVariables.remember(folder, System.getenv());
+        }
         if (security != null) {
             register(components, security).begin(store);
         }
+        ClusterSettings shared = register(components, ClusterSettings.start(store, folder, configuration));
         // Register the continuous backup before the client ports, so that it stops after they close and uploads the
         // last writes.
         ContinuousBackup continuous = register(
                 components,
                 ContinuousBackup.start(
-                        store, settings.name(), folder, configuration, () -> Security.exportCa(security, store)));
+                        store, settings.name(), folder, shared, () -> Security.exportCa(security, store)));
         LocalNode local = local(settings, store, security, frontEnd);
         StatusSource status =
                 register(components, new StatusSource(local, frontEnd == null ? null : frontEnd::statusOf));
         DefragRoute defragmentation = new DefragRoute(local, frontEnd);
         if (frontEnd != null) {
             frontEnd.serveStatus(status::local);
+            status.reportWarnings(frontEnd::warnings);
             frontEnd.serveDefragmentation(defragmentation::defragmentLocally);
         }
         EtcdServer server = register(components, ClientPorts.start(local, settings, folder, security, frontEnd));
@@ -162,25 +174,18 @@ final class Node implements AutoCloseable {
                         store,
                         settings.name(),
                         folder.staging(),
-                        BackupSettings.of(configuration, settings.dataDirectory()),
+                        () -> BackupSettings.of(shared.ofScheduledBackups(), settings.dataDirectory()),
                         () -> Security.exportCa(security, store)));
-        AutoCompaction compaction =
-                register(components, AutoCompaction.start(store, HistoryRetention.of(configuration)));
+        AutoCompaction compaction = register(components, AutoCompaction.start(store, HistoryRetention.ALL));
+        shared.listen(effective -> {
+            compaction.retention(HistoryRetention.of(effective));
+            backupScheduler.reload();
+        });
         NodeRecord known =
                 security == null ? null : new NodeRecord(settings.name(), settings.adminAdvertise(), Version.current());
         Registration registration = register(components, new Registration(store, known, configuration));
         RunningConfiguration running = new RunningConfiguration(
-                configuration,
-                reloader,
-                liveSettings(
-                        store,
-                        server,
-                        security,
-                        backupScheduler,
-                        continuous,
-                        compaction,
-                        registration,
-                        settings.dataDirectory()));
+                configuration, reloader, liveSettings(store, server, security, shared, registration));
         BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), backupScheduler::settings);
         ActivityLog activity = register(
                 components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
@@ -193,10 +198,11 @@ final class Node implements AutoCloseable {
                 .add("GET", BackupScheduleRoute.PATH, Access.READ, schedule::show)
                 .add("POST", BackupScheduleRoute.PATH, Access.OPERATE, schedule::change);
         backups.addTo(routes, () -> Security.exportCa(security, store));
-        ContinuousBackupRoutes.add(routes, continuous);
+        ContinuousBackupRoutes.add(routes, continuous, shared);
         RestoreRoute.add(
                 routes,
                 store,
+                shared,
                 folder.staging(),
                 revision -> activity.record(
                         Event.Kind.BACKUP, "all data was restored from a backup; revisions continue from " + revision));
@@ -229,11 +235,8 @@ final class Node implements AutoCloseable {
             Datastore store,
             EtcdServer server,
             @Nullable Security security,
-            BackupScheduler backupScheduler,
-            ContinuousBackup continuous,
-            AutoCompaction compaction,
-            Registration registration,
-            Path dataDirectory) {
+            ClusterSettings shared,
+            Registration registration) {
         return (key, settings) -> {
             switch (key) {
                 case LOG_LEVEL -> AgentLogging.setLevel(settings);
@@ -243,20 +246,19 @@ final class Node implements AutoCloseable {
                 case SQL_QUOTA -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings));
                 case USAGE_COUNTERS, SLOW_REQUEST_THRESHOLD ->
                     UsageSettings.of(settings).applyTo(server.usage());
-                case COMPACTION_MODE, COMPACTION_RETENTION -> compaction.retention(HistoryRetention.of(settings));
+
                 case TLS_SAN -> {
                     if (security != null) {
                         security.extraNames(ExtraNames.of(settings));
                     }
                 }
                 default -> {
-                    if (!key.path().startsWith("backup.")) {
+                    if (!key.path().matches("(backup|compaction)\\..*")) {
                         throw new IllegalStateException("the live setting " + key.path() + " has no action");
                     }
-                    backupScheduler.settings(BackupSettings.of(settings, dataDirectory));
-                    continuous.settings(settings);
                 }
             }
+            shared.reloaded(settings);
         };
     }
 

@@ -12,6 +12,7 @@ import io.quorlite.agent.observe.activity.UsageSettings;
 import io.quorlite.agent.observe.tracing.TraceSettings;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.TokenSettings;
@@ -341,6 +342,11 @@ public record NodeSettings(
      * numbers.
      */
     void setTargets(Datastore store) throws IOException {
+        DatastoreWaits.awaitOrThrowIo(store.system().sync(), "reading the cluster metadata");
+        if (targets.equals(RoleTargets.DEFAULT)
+                && store.system().get(RoleTargets.RECORD_NAME).isPresent()) {
+            return; // the survivor of a quorum loss keeps the numbers that another node stored
+        }
         try {
             store.roleTargets(targets).get(30, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {

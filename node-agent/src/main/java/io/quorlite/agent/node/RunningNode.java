@@ -15,6 +15,7 @@ import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.LogQueue;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
+import io.quorlite.server.internal.grpc.AuditLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -103,6 +104,7 @@ public final class RunningNode {
     private static void reload(RunningConfiguration configuration) {
         try {
             for (RunningConfiguration.Change change : configuration.reload()) {
+                AuditLog.ofNode("SIGHUP", change.key() + ":" + change.value());
                 LOG.atInfo()
                         .addKeyValue("setting", change.key())
                         .addKeyValue("value", change.value())

@@ -84,7 +84,7 @@ final class Security implements AutoCloseable {
                             + " certificates to {} and creating new ones",
                     dataClusterId,
                     certificateClusterId,
-                    directory.setAside());
+                    directory.setAside(certificateClusterId));
         }
     }
 
@@ -150,6 +150,8 @@ final class Security implements AutoCloseable {
     void begin(Datastore store) throws IOException {
         RestoredCa.commit(
                 certificates.directory(), store.system(), store.status().clusterId());
+        InheritedClients clients = new InheritedClients(store.system(), InstantSource.system());
+        clients.inheritFromFormerCluster(certificates.directory());
         ClusterCa given = providedCa();
         if (!certificates.directory().hasNode() || given != null && !NodeSecurity.isSignedBy(given, store.system())) {
             DatastoreStatus status = store.status();
@@ -166,7 +168,7 @@ final class Security implements AutoCloseable {
         certificates.attach(store.system(), renewal());
         store.membership().clearWithMember(new NodeCleanup(store.system(), InstantSource.system()));
         caRecords = new CaRecords(store.system());
-        inherited = new InheritedClients(store.system(), InstantSource.system());
+        inherited = clients;
     }
 
     /** Returns the etcd port's certificate check. Call it after {@link #begin}. */

@@ -346,8 +346,8 @@ class CliContractTest {
         error(5, "recover force-single");
         json("recover force-single --i-accept-data-loss");
         json("stop");
-        json("restore " + path("backup.db") + " --dry-run --bump-revision 50000000");
-        json("restore " + path("backup.db") + " --yes --bump-revision 50000000");
+        json("restore " + path("backup.db") + " --dry-run --bump-revision 3500000000000");
+        json("restore " + path("backup.db") + " --yes --bump-revision 3500000000000");
         json("certs rotate-ca --yes", "authorities", "certificates");
         json("stop");
         json("reset --yes");

@@ -141,6 +141,83 @@ class EtcdReplicasTest {
         assertThat(pods.get(1).etcdctl("get key --print-value-only")).isEqualTo("value\n");
     }
 
+    @Test
+    void restoresItsBackupAfterTheLossOfAllVolumesAndHealsAfterAScaleDownToOne() throws Exception {
+        Path target = Files.createDirectory(folder.resolve("target"));
+        EtcdProcess first = pods.get(0);
+        for (int ordinal = 0; ordinal < 3; ordinal++) {
+            pods.get(ordinal)
+                    .environment
+                    .putAll(Map.of(
+                            "NODE_AGENT_BACKUP_CONTINUOUS_TARGET",
+                            target.toString(),
+                            "NODE_AGENT_BACKUP_CONTINUOUS_INTERVAL",
+                            "1s"));
+            start(ordinal);
+        }
+        awaitReady(0, 1, 2);
+        first.agent(0, "config set compaction.retention=8h");
+        first.etcdctl("put key value");
+        first.agent(0, "backup drill");
+        Path unmounted = Files.move(target, folder.resolve("unmounted"));
+        for (int ordinal = 0; ordinal < 3; ordinal++) {
+            wipe(ordinal);
+        }
+        // the remains of a restore that was killed
+        Files.writeString(
+                Files.createDirectories(first.directory.resolve("raft")).resolve("vote"), "partial");
+        Files.createFile(first.directory.resolve("restoring"));
+
+        for (int ordinal = 0; ordinal < 3; ordinal++) {
+            start(ordinal);
+        }
+        first.awaitOutput("waiting to restore its backup");
+        assertThat(first.directory.resolve("identity")).doesNotExist();
+        Files.move(unmounted, target);
+        awaitReady(0, 1, 2);
+        assertThat(pods.get(2).agent(0, "backup drill -o json")).contains("\"timeline\":2");
+        assertThat(pods.get(2).agent(0, "config show")).contains("retention: 8h");
+
+        pods.get(1).kill();
+        pods.get(2).kill();
+        DurableFile.replace(replicas, "1");
+        first.awaitOutput("Scale back up to 3 replicas");
+        assertThat(first.agent(4, "status")).contains("Scale back up to 3 replicas");
+        DurableFile.replace(replicas, "3");
+        start(1);
+        start(2);
+        awaitReady(1, 2);
+        assertThat(pods.get(2).etcdctl("get key --print-value-only")).isEqualTo("value\n");
+    }
+
+    @Test
+    void staticFounderRestoresAloneRefusesWithPeersAndStartsEmptyOnlyOnRequest() throws Exception {
+        try (EtcdProcess member = new EtcdProcess(folder, "static")) {
+            member.environment.put(
+                    "NODE_AGENT_BACKUP_CONTINUOUS_TARGET",
+                    Files.createDirectory(folder.resolve("target")).toString());
+            member.start().awaitReady();
+            member.etcdctl("put key value");
+            member.agent(0, "backup drill");
+            member.kill();
+            FileTrees.delete(member.directory);
+
+            member.start(
+                    "--initial-cluster=static=" + member.peerUrl + ",other=http://127.0.0.1:" + FreePorts.drawOne());
+            assertThat(member.awaitExit()).isOne();
+            assertThat(member.output()).contains("would found an empty cluster");
+
+            member.start().awaitReady();
+            assertThat(member.etcdctl("get key")).contains("value");
+            member.kill();
+            FileTrees.delete(member.directory);
+
+            member.environment.put("NODE_AGENT_BACKUP_CONTINUOUS_BOOTSTRAP", "empty");
+            member.start().awaitReady();
+            assertThat(member.etcdctl("get key")).isEmpty();
+        }
+    }
+
     /** Runs the commands that need the leader on a follower. The last one removes db-3. */
     private void operate() throws Exception {
         EtcdProcess follower = pods.get(3);

@@ -30,6 +30,9 @@ public final class S3Server {
     /** A bucket for which the server has no volume left, so every upload to it fails. */
     public static final String FULL_BUCKET = "full";
 
+    /** A bucket that has a volume but does not exist, so that a test can create it with an object lock. */
+    public static final String SPARE_BUCKET = "locked";
+
     public static final String ACCESS_KEY = "TESTACCESSKEY7Q2M4XW";
     public static final String SECRET_KEY = "test/secret+key0f9c1d7e5b3a86420fedcba987";
     public static final String MISSING = "no SeaweedFS: run .ci/install-seaweedfs, or set QUORLITE_WEED";
@@ -121,7 +124,7 @@ public final class S3Server {
                 "-master.port.grpc=" + FreePorts.drawOne(),
                 "-volume.port=" + FreePorts.drawOne(),
                 "-volume.port.grpc=" + FreePorts.drawOne(),
-                "-volume.max=2",
+                "-volume.max=3",
                 "-volume.minFreeSpace=0",
                 "-filer",
                 "-filer.port=" + filerPort,
@@ -159,9 +162,10 @@ public final class S3Server {
                 .findFirst();
     }
 
-    /** Creates the buckets, and gives both volumes away: one to {@link #BUCKET}, one to the server's own records. */
+    /** Creates the buckets, and gives all volumes away: to two buckets, and to the server's own records. */
     private void prepare() {
         await(masterPort, "GET", "/dir/assign?collection=" + BUCKET, 200);
+        await(masterPort, "GET", "/dir/assign?collection=" + SPARE_BUCKET, 200);
         await(masterPort, "GET", "/dir/assign", 200);
         await(filerPort, "POST", "/buckets/" + BUCKET + "/", 201);
         await(filerPort, "POST", "/buckets/" + FULL_BUCKET + "/", 201);

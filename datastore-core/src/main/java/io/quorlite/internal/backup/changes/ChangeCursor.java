@@ -31,7 +31,7 @@ final class ChangeCursor {
         AppliedMark last = marks.newestAfter(unchangedTo, mark -> log.hasStored(mark.index(), mark.term()));
         while (last != null && unchangedTo < last.index()) {
             CommittedEntry entry = log.read(unchangedTo + 1);
-            if (entry == null || ClientChanges.areIn(entry)) {
+            if (entry == null || ClientChanges.needBackup(ClientChanges.proposalsOf(entry))) {
                 return OptionalLong.of(unchangedTo + 1);
             }
             unchangedTo++;

@@ -21,6 +21,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -71,6 +72,7 @@ public final class ChangeFeed implements AutoCloseable {
      * @param bytes the size of the snapshot and the entries
      * @param stateHash the state hash after the entry {@code lastIndex}; null if unknown
      * @param breaks the discontinuities of the leader's clock, which are needed to interpret the entries' times
+     * @param untimed the indexes of the breaks whose first entry is a change that the previous leader did not time
      */
     public record Written(
             long lastIndex,
@@ -78,7 +80,8 @@ public final class ChangeFeed implements AutoCloseable {
             long revision,
             long bytes,
             @Nullable Long stateHash,
-            List<ClockBreak> breaks) {}
+            List<ClockBreak> breaks,
+            List<Long> untimed) {}
 
     /** The result of comparing a stored segment with this member's log. */
     public enum Comparison {
@@ -241,7 +244,8 @@ public final class ChangeFeed implements AutoCloseable {
                     last.revision(),
                     bytes + entries.bytes(),
                     last.stateHash(),
-                    entries.breaks());
+                    entries.breaks(),
+                    entries.untimed());
         } finally {
             retainForBase(Long.MAX_VALUE);
             Files.deleteIfExists(copy);
@@ -300,7 +304,7 @@ public final class ChangeFeed implements AutoCloseable {
                 CommittedEntry entry = read(++index);
                 List<Proposal> proposals = ClientChanges.proposalsOf(entry);
                 TimeMark.in(proposals).forEach(times::add);
-                lastChange = ClientChanges.areIn(proposals) ? index : lastChange;
+                lastChange = ClientChanges.needBackup(proposals) ? index : lastChange;
                 bytes += entry.data().length;
                 lastIndex = bytes >= bytesMax ? index : lastIndex;
             }
@@ -326,11 +330,17 @@ public final class ChangeFeed implements AutoCloseable {
         Written write(@Nullable Long predecessorHash, DataOutputStream out) throws IOException {
             ChangeFormat.Writer writer = new ChangeFormat.Writer(out);
             long millis = endMillis();
+            List<Long> untimed = new ArrayList<>();
             long bytes = 0;
             for (long index = after + 1; index <= lastIndex; index++) {
                 CommittedEntry entry = read(index);
                 // the entries after the last change do not alter the data, so they need no later time
                 Time time = index > lastChange ? new Time(millis, ChangeFormat.EXACT) : timeOf(index, entry.term());
+                if (time.earliestMillis() == 0
+                        && times.breaks().stream().anyMatch(one -> one.index() == entry.index())
+                        && ClientChanges.areIn(entry)) {
+                    untimed.add(index);
+                }
                 writer.write(new TimedEntry(
                         entry,
                         time.millis(),
@@ -341,7 +351,13 @@ public final class ChangeFeed implements AutoCloseable {
             }
             writer.end();
             return new Written(
-                    lastIndex, millis, ownMark(lastIndex).revision(), bytes, hashAfter(lastIndex), times.breaks());
+                    lastIndex,
+                    millis,
+                    ownMark(lastIndex).revision(),
+                    bytes,
+                    hashAfter(lastIndex),
+                    times.breaks(),
+                    untimed);
         }
 
         /**

@@ -164,9 +164,16 @@ public final class ChangeReplay implements AutoCloseable {
         return false;
     }
 
+    /** Returns whether an entry changes data, or changes policy or settings at a precisely known time. */
+    private static boolean isTimedChange(TimedEntry next) {
+        return next.earliestMillis() == ChangeFormat.EXACT
+                ? ClientChanges.needBackup(ClientChanges.proposalsOf(next.entry()))
+                : ClientChanges.areIn(next.entry());
+    }
+
     /** Applies the next entry unless it is after {@code point}. Returns whether the replay continues. */
     private boolean applyNew(TimedEntry next, RecoveryPoint point) throws IOException {
-        if (point.excludes(next.entry().index(), next.millis()) && ClientChanges.areIn(next.entry())) {
+        if (point.excludes(next.entry().index(), next.millis()) && isTimedChange(next)) {
             long earliest = next.earliestMillis();
             omitted = earliest >= 0
                     ? new Omitted(Math.max(earliest, millis), next.millis(), false)

@@ -6,6 +6,8 @@ import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.internal.system.PrefixQuota;
+import io.quorlite.internal.system.RecordKind;
+import io.quorlite.internal.system.RecordKind.Carry;
 import io.quorlite.replication.CommittedEntry;
 import java.util.List;
 
@@ -23,6 +25,19 @@ final class ClientChanges {
 
     static boolean areIn(List<Proposal> proposals) {
         return proposals.stream().anyMatch(proposal -> isChange(proposal.command()));
+    }
+
+    /**
+     * Returns whether an entry changes data, policy or settings. A replay must tell the last two from data, because
+     * release 0.4 recorded no times for them.
+     */
+    static boolean needBackup(List<Proposal> proposals) {
+        return areIn(proposals)
+                || proposals.stream()
+                        .anyMatch(proposal -> proposal.command() instanceof Command.SystemWrite write
+                                && write.txn().changes().stream()
+                                        .anyMatch(change ->
+                                                RecordKind.isAny(change.name(), Carry.POLICY, Carry.SETTINGS)));
     }
 
     static List<Proposal> proposalsOf(CommittedEntry entry) {

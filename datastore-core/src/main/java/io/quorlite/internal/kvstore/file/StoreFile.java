@@ -20,7 +20,8 @@ import io.quorlite.internal.storage.sqlite.StoppedDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.DatabaseBackup;
-import io.quorlite.internal.system.PrefixQuota;
+import io.quorlite.internal.system.RecordKind;
+import io.quorlite.internal.system.RecordKind.Carry;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,11 +70,11 @@ public final class StoreFile {
     }
 
     /**
-     * Creates a backup from a copy of a member's database. The backup contains the clients' data, users and roles, the
-     * prefix quotas, the list of SQL databases, and a metadata table.
+     * Creates a backup from a copy of a member's database. The backup contains the clients' data, the system records
+     * that {@link RecordKind} selects, and a metadata table.
      *
-     * <p>All other system records are left out, because they include CA keys and tokens. All rows are rewritten, so no
-     * deleted data remains in free pages.
+     * <p>All other system records are left out, because they include CA keys and join tokens. All rows are rewritten,
+     * so no deleted data remains in free pages.
      *
      * @param copy a file that is not in use; if this call is interrupted, the file can be used only to repeat the call
      * @param backup must not exist, or must be empty
@@ -88,7 +89,7 @@ public final class StoreFile {
             dropStaged(connection);
             List<SystemRecord> records = removeRecords(connection);
             addRecords(connection, AuthBackup.of(records));
-            addRecords(connection, PrefixQuota.recordsIn(records));
+            addRecords(connection, RecordKind.select(records, Carry.POLICY, Carry.SETTINGS));
             addRecords(connection, DatabaseBackup.of(records, groupCounts));
             writeBackupMetadata(connection, metadata);
             connection.commit();
@@ -197,7 +198,7 @@ public final class StoreFile {
                     Math.max(1, meta.appliedTerm()),
                     meta.stateHash(),
                     revision);
-            addRecords(connection, restored(PrefixQuota.recordsIn(kept), kept));
+            addRecords(connection, restored(RecordKind.select(kept, Carry.POLICY), kept));
         } catch (SQLException e) {
             throw StorageException.of("restoring " + backup, e);
         }

@@ -1,10 +1,18 @@
 package io.quorlite.internal.storage.directory;
 
+import io.quorlite.auth.Caller;
+import io.quorlite.internal.command.Command;
+import io.quorlite.internal.command.CommandCodec;
+import io.quorlite.internal.command.Proposal;
+import io.quorlite.internal.command.RequestId;
 import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
 import org.slf4j.Logger;
 
 /**
@@ -58,10 +66,23 @@ final class SingleNodeRecovery {
         stepHook.passed("database");
         StoppedMember member = log(data);
         CommitGroupRecount.run(data, member, position.appliedIndex());
-        member.becomeSurvivor(position.appliedIndex(), position.appliedTerm());
+        // a directory without a log comes from a restore, which has skipped revisions already
+        member.becomeSurvivor(
+                position.appliedIndex(),
+                position.appliedTerm(),
+                member.hasLog() ? List.of(skipRevisions(position.revision())) : List.of());
         stepHook.passed("log");
         data.replaceIdentity(identity.survivorDone());
         log.warn("{} is now the only member of cluster {}", identity.name(), MemberIdentity.hex(identity.clusterId()));
+    }
+
+    /** Returns a log entry that skips the revisions, and so the fencing tokens, that the lost members may have used. */
+    private static byte[] skipRevisions(long revision) {
+        Instant now = Instant.now();
+        Command raise = new Command.Authenticated(
+                Caller.HOST,
+                new Command.RaiseRevision(new RestoreRevision(now, 0).ofNewCluster(revision, now, revision)));
+        return CommandCodec.encode(List.of(new Proposal(new RequestId(new SecureRandom().nextLong(), 0), raise)), 64);
     }
 
     /** Returns offline access to the Raft log in {@code data}. */

@@ -2,8 +2,9 @@ package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.server.AdminCaller.Access;
 import io.quorlite.agent.admin.server.Routes;
+import io.quorlite.agent.cluster.settings.ClusterSettings;
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.continuous.ContinuousBackup;
-import io.quorlite.agent.data.backup.continuous.SharedSettings;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
@@ -14,7 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The admin API routes of the continuous backup. */
+/** The admin API routes of the continuous backup and of the cluster's settings. */
 public final class ContinuousBackupRoutes {
     public static final String SETTINGS = "/v1/backups/continuous/settings";
     public static final String DRILL = "/v1/backups/continuous/drill";
@@ -24,14 +25,14 @@ public final class ContinuousBackupRoutes {
     /** A request to apply the responding node's values of these configuration keys to the whole cluster. */
     public record ShareRequest(@Nullable List<String> keys) {}
 
-    public static void add(Routes routes, ContinuousBackup backup) {
+    public static void add(Routes routes, ContinuousBackup backup, ClusterSettings settings) {
         routes.add(
                         "POST",
                         SETTINGS,
                         Access.OPERATE,
                         request -> Map.of(
                                 "settings",
-                                backup.share(keys(request.body(ShareRequest.class)))
+                                settings.share(keys(request.body(ShareRequest.class)))
                                         .values()))
                 .add("POST", DRILL, Access.OPERATE, request -> backup.drill());
     }
@@ -41,8 +42,8 @@ public final class ContinuousBackupRoutes {
         for (String path : Objects.requireNonNullElse(request.keys(), List.<String>of())) {
             keys.add(SettingKey.ofPath(String.valueOf(path))
                     .filter(SharedSettings.KEYS::contains)
-                    .orElseThrow(() -> new AgentException(
-                            ExitCode.USAGE, "'" + path + "' is not a setting of the continuous backup")));
+                    .orElseThrow(() ->
+                            new AgentException(ExitCode.USAGE, "'" + path + "' is not a setting of the cluster")));
         }
         return keys;
     }

@@ -3,6 +3,8 @@ package io.quorlite.agent.admin.routes;
 import io.quorlite.agent.admin.server.AdminCaller;
 import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.admin.server.Routes;
+import io.quorlite.agent.cluster.settings.ClusterSettings;
+import io.quorlite.agent.cluster.settings.Inventory;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.BackupFacts;
@@ -11,6 +13,8 @@ import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestoreProgress;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.EtcdSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +31,11 @@ public final class RestoreRoute {
 
     private final Datastore store;
 
+    private final RestoredPolicy policy;
     private final LongConsumer restored;
 
-    private RestoreRoute(Datastore store, LongConsumer restored) {
+    private RestoreRoute(Datastore store, ClusterSettings settings, LongConsumer restored) {
+        this.policy = new RestoredPolicy(store, settings);
         this.store = store;
         this.restored = restored;
     }
@@ -40,10 +46,12 @@ public final class RestoreRoute {
      * @param staging the local directory for the uploaded backup; files left there by a crash are removed at startup
      * @param restored called with the revision that the restored cluster continues from
      */
-    public static void add(Routes routes, Datastore store, Path staging, LongConsumer restored) {
-        RestoreRoute route = new RestoreRoute(store, restored);
+    public static void add(
+            Routes routes, Datastore store, ClusterSettings settings, Path staging, LongConsumer restored) {
+        RestoreRoute route = new RestoreRoute(store, settings, restored);
         routes.addUpload("POST", PATH, AdminCaller.Access.OPERATE, staging, route::restore)
                 .add("POST", PLAN, AdminCaller.Access.OPERATE, route::plan)
+                .add("GET", RestoredPolicy.PATH, AdminCaller.Access.OPERATE, request -> route.policy.current())
                 .add("GET", PATH, AdminCaller.Access.READ, request -> route.progress());
         KeyRestoreRoutes.add(routes, store, staging);
     }
@@ -103,10 +111,19 @@ public final class RestoreRoute {
         return store.restoreProgress().orElse(new RestoreProgress(0, 0));
     }
 
-    private Object restore(AdminRequest request, Path file) throws IOException {
+    private Object restore(AdminRequest request, Path file) throws IOException, InterruptedException {
         try {
+            // read these first, because the file disappears if the client disconnects
+            String continues =
+                    request.query().getOrDefault("continues", List.of("")).get(0);
+            boolean other = !EtcdSnapshot.isEtcdSnapshot(file)
+                    && (BackupFiles.read(file).clusterId() != store.status().clusterId() || !continues.isEmpty());
+            Inventory inventory = other ? Inventory.ofBackup(file) : null;
             long revision = store.restoreCluster(file, options(request), sentBytes -> requireClient(file));
             restored.accept(revision);
+            if (inventory != null) {
+                policy.adopt(inventory, continues);
+            }
             return new Restored(revision);
         } catch (IllegalArgumentException e) {
             throw invalidBump(e);

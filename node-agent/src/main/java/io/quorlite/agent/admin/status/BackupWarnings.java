@@ -42,6 +42,9 @@ final class BackupWarnings {
             Stream.of(continuousWarning(status, backup), drillWarning(backup, now))
                     .filter(Objects::nonNull)
                     .forEach(warnings::add);
+            if (backup.fork() != null) {
+                warnings.add(new Warning("W-CONTINUOUS-FORK", backup.fork()));
+            }
             for (ContinuousStatus.NodeProblem one :
                     Objects.requireNonNullElse(backup.nodeProblems(), List.<ContinuousStatus.NodeProblem>of())) {
                 if (!one.problem().equals(backup.failure())) {

@@ -71,6 +71,7 @@ public final class StatusSource implements AutoCloseable {
     private final ExecutorService callers = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("status"));
     private final ExecutorService responder = Executors.newFixedThreadPool(2, DaemonThreads.named("status-reply"));
     private volatile Supplier<@Nullable Fsyncs> fsyncs = () -> null;
+    private volatile Supplier<List<ClusterStatus.Warning>> launcherWarnings = List::of;
     private volatile boolean serving;
 
     /** Queries another member's status through its peer port. Blocks. */
@@ -157,6 +158,11 @@ public final class StatusSource implements AutoCloseable {
                         impairments.isEmpty() ? null : impairments));
     }
 
+    /** Sets the source of the warnings about the node's launcher. */
+    public void reportWarnings(Supplier<List<ClusterStatus.Warning>> source) {
+        launcherWarnings = source;
+    }
+
     /** Sets the source of {@link NodeStatus.Resources#fsyncs}, which starts later than this object. */
     public void reportFsyncs(Supplier<@Nullable Fsyncs> source) {
         fsyncs = source;
@@ -240,6 +246,7 @@ public final class StatusSource implements AutoCloseable {
         return BackupWarnings.withContinuous(summary, ContinuousStatus.of(node.records(), now), now)
                 .withWarnings(LeaderWarnings.of(summary.members(), responses.values(), leaderDomain))
                 .withWarnings(spaceWarnings(local))
+                .withWarnings(launcherWarnings.get())
                 .withWarnings(ExternalCertificateReport.warnings(node.records(), now))
                 .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }

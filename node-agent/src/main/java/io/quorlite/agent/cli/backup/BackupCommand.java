@@ -9,6 +9,7 @@ import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.BackupCatalog;
 import io.quorlite.agent.data.backup.VerifiedFile;
 import io.quorlite.agent.data.backup.targets.BackupTargets;
+import io.quorlite.agent.data.backup.targets.S3Settings;
 import io.quorlite.agent.data.restore.DecryptedFile;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.AgentException;
@@ -20,6 +21,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -75,14 +77,18 @@ public final class BackupCommand extends GroupCommand {
      * @throws AgentException if the URL is invalid or the directory does not exist
      */
     static BackupCatalog catalog(AgentCommand command, String location, S3Options s3) {
+        return catalog(location, () -> s3.settings(command));
+    }
+
+    static BackupCatalog catalog(String location, Supplier<S3Settings> s3) {
         String resolved = S3Options.resolve(location);
         if (BackupTargets.isS3(location)) {
-            return BackupCatalog.open(resolved, () -> s3.settings(command));
+            return BackupCatalog.open(resolved, s3);
         }
         if (!Files.isDirectory(Path.of(location))) {
             throw new AgentException(ExitCode.USAGE, "NO_DIRECTORY", "Directory " + location + " does not exist.", "");
         }
-        return BackupCatalog.open(location, () -> s3.settings(command));
+        return BackupCatalog.open(location, s3);
     }
 
     static String describe(VerifiedFile file) {

@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.operations.ManualBackup;
 import io.quorlite.agent.admin.routes.BackupRoute;
 import io.quorlite.agent.admin.routes.ClusterCaRoute;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.InterruptOnExit;
 import io.quorlite.agent.cli.common.NewFile;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.S3Options;
@@ -13,29 +13,20 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.data.backup.BackupCatalog;
 import io.quorlite.agent.data.backup.BackupInputs;
-import io.quorlite.agent.data.backup.BackupWriter;
 import io.quorlite.agent.data.backup.VerifiedFile;
 import io.quorlite.agent.data.backup.format.Packing;
 import io.quorlite.agent.data.backup.targets.BackupTargets;
 import io.quorlite.agent.data.backup.targets.S3Location;
 import io.quorlite.agent.data.restore.RestoreChanges;
 import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.datastore.DatabaseStatus;
-import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.Passphrase;
-import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.internal.storage.sqlite.Throttle;
-import java.io.EOFException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +36,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,8 +45,6 @@ import picocli.CommandLine.Option;
 @Command(name = "create")
 final class BackupCreateCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofHours(1);
-    private static final String STORED = "backup";
-    private static final int BUFFER_BYTES = 1 << 16;
     private static final DateTimeFormatter FILE_NAME_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
 
@@ -128,8 +115,6 @@ final class BackupCreateCommand extends AgentCommand {
             return ExitCode.OK;
         } catch (DamagedBackupException e) {
             throw BackupInputs.corrupt("The new backup", e);
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
         }
     }
 
@@ -160,15 +145,8 @@ final class BackupCreateCommand extends AgentCommand {
                 "Directory " + file + " does not exist. Create it, or specify another path.");
         Path target = NewFile.at(Path.of(file), name);
         ProgressLines progress = new ProgressLines(this);
-        // stage in the destination's directory, so that the complete backup can be renamed into place
-        try (TemporaryDirectory temporary = TemporaryDirectory.in(Objects.requireNonNull(target.getParent()))) {
-            Path stored = temporary.path().resolve(STORED);
-            VerifiedFile verified = create(node, packing, temporary, progress);
-            BackupFiles.requireNew(target);
-            DurableFile.rename(stored, target);
-            String step = passphraseFile != null ? "encrypted" : compress ? "compressed" : "verified";
-            report(node, progress, verified, step, target.toString(), Files.size(target));
-        }
+        String step = passphraseFile != null ? "encrypted" : compress ? "compressed" : "verified";
+        report(node, progress, step, backup(node, packing, progress).toFile(target));
     }
 
     private void toS3(AdminClient node, Packing packing, String generatedName)
@@ -177,34 +155,8 @@ final class BackupCreateCommand extends AgentCommand {
         boolean named = !given.key().isEmpty() && file.strip().matches(".*\\.(db|zst|enc)");
         String name = named ? given.name() : generatedName;
         ProgressLines progress = new ProgressLines(this);
-        try (BackupCatalog catalog = BackupCommand.catalog(this, (named ? given.parent() : given).toString(), s3);
-                TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
-            String url = catalog.target().location(name);
-            if (catalog.target()
-                    .find(name)
-                    .isPresent()) { // also detects invalid S3 credentials before the node does any work
-                throw new AgentException(
-                        ExitCode.CONFLICT, "FILE_EXISTS", url + " already exists and was not overwritten.", "");
-            }
-            Path stored = temporary.path().resolve(STORED);
-            VerifiedFile verified = create(node, packing, temporary, progress);
-            upload(catalog, name, stored, progress);
-            report(node, progress, verified, "uploaded", url, Files.size(stored));
-        }
-    }
-
-    private void upload(BackupCatalog catalog, String name, Path stored, ProgressLines progress) throws IOException {
-        long bytes = Files.size(stored);
-        LongConsumer shown = sent -> progress.inProgress(
-                "upload", "uploading " + Sizes.format(sent) + " / " + Sizes.format(bytes), sent, bytes);
-        shown.accept(0);
-        InterruptOnExit abortsTheUpload = new InterruptOnExit();
-        try (abortsTheUpload) {
-            if (format == BackupFormat.ETCD) {
-                catalog.target().put(name, stored, shown);
-            } else {
-                catalog.upload(name, stored, shown);
-            }
+        try (BackupCatalog catalog = BackupCommand.catalog(this, (named ? given.parent() : given).toString(), s3)) {
+            report(node, progress, "uploaded", backup(node, packing, progress).upload(catalog, name));
         }
     }
 
@@ -213,36 +165,15 @@ final class BackupCreateCommand extends AgentCommand {
                 Terminal.isInteractive(),
                 "Cannot write a binary backup to a terminal. Redirect standard output with | or >.");
         ProgressLines progress = new ProgressLines(global.output, err());
-        OutputStream out = new FileOutputStream(FileDescriptor.out);
-        long bytes;
-        if (packing.isPlain()) {
-            bytes = download(node, out, progress);
-        } else {
-            try (TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
-                var unused = create(node, packing, temporary, progress);
-                bytes = Files.copy(temporary.path().resolve(STORED), out);
-            }
-        }
+        long bytes = backup(node, packing, progress).toStream(new FileOutputStream(FileDescriptor.out));
         progress.done("backup sent", Sizes.format(bytes));
         noteOmitted(node, progress);
     }
 
-    /** Writes the node's backup, verified and packed, to the file {@link #STORED} in {@code temporary}. */
-    private VerifiedFile create(AdminClient node, Packing packing, TemporaryDirectory temporary, ProgressLines progress)
-            throws IOException, InterruptedException {
-        BackupWriter.Source source = plain -> {
-            BackupFiles.createPrivate(plain);
-            try (FileOutputStream out = new FileOutputStream(plain.toFile())) {
-                download(node, out, progress);
-                out.getFD().sync();
-            }
-        };
-        return new BackupWriter(source, packing, Throttle::none, progress::inProgress)
-                .write(temporary.path(), temporary.path().resolve(STORED));
-    }
-
-    private void report(
-            AdminClient node, ProgressLines progress, VerifiedFile verified, String step, String location, long bytes) {
+    private void report(AdminClient node, ProgressLines progress, String step, ManualBackup.Stored stored) {
+        VerifiedFile verified = stored.verified();
+        String location = stored.location();
+        long bytes = stored.bytes();
         progress.done(
                 "backup made",
                 "backup created",
@@ -270,42 +201,12 @@ final class BackupCreateCommand extends AgentCommand {
         }
     }
 
-    private long download(AdminClient node, OutputStream out, ProgressLines progress) {
-        progress.inProgress("copy", "the node is creating the backup", 0, 0);
-        long[] received = {0};
-        node.download(
-                "POST",
+    private ManualBackup backup(AdminClient node, Packing packing, ProgressLines progress) {
+        return new ManualBackup(
+                node,
                 without.isEmpty() ? format.route() : BackupRoute.without(without),
-                (body, length) -> {
-                    receive(body, length, out, progress);
-                    received[0] = length;
-                },
-                timeout(LIMIT));
-        return received[0];
-    }
-
-    private static void receive(InputStream body, long length, OutputStream out, ProgressLines progress)
-            throws IOException {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        long received = 0;
-        while (received < length) {
-            int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
-            if (read < 0) {
-                throw new EOFException("the backup download ended prematurely after " + Sizes.format(received));
-            }
-            write(out, buffer, read);
-            received += read;
-            progress.inProgress(
-                    "receive", "receiving " + Sizes.format(received) + " / " + Sizes.format(length), received, length);
-        }
-    }
-
-    private static void write(OutputStream out, byte[] buffer, int length) {
-        try {
-            out.write(buffer, 0, length);
-        } catch (IOException e) {
-            // unchecked, so that AdminClient does not report a local write error as a failure of the node
-            throw new UncheckedIOException(e);
-        }
+                packing,
+                timeout(LIMIT),
+                progress);
     }
 }

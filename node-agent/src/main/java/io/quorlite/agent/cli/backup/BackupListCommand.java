@@ -2,18 +2,18 @@ package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.S3Options;
+import io.quorlite.agent.cli.common.VersionsOption;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.cluster.pki.LeafIdentity;
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.BackupCatalog;
 import io.quorlite.agent.data.backup.BackupCatalog.Entry;
 import io.quorlite.agent.data.backup.BackupSettings;
 import io.quorlite.agent.data.backup.continuous.ContinuousSettings;
 import io.quorlite.agent.data.backup.continuous.RecoveryTime;
 import io.quorlite.agent.data.backup.continuous.RestorableSpan;
-import io.quorlite.agent.data.backup.continuous.SharedSettings;
 import io.quorlite.agent.data.backup.targets.BackupTargets;
-import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
@@ -23,7 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,6 +43,9 @@ final class BackupListCommand extends AgentCommand {
     @Mixin
     final S3Options s3 = new S3Options();
 
+    @Mixin
+    final VersionsOption versions = new VersionsOption();
+
     /** @param continuous null if there is no continuous backup */
     record Result(List<BackupJson.Listed> backups, @Nullable List<Span> continuous) {}
 
@@ -54,7 +57,8 @@ final class BackupListCommand extends AgentCommand {
             String earliest,
             long firstRevision,
             String latest,
-            long lastRevision) {
+            long lastRevision,
+            List<String> caveats) {
         static Span of(RestorableSpan span) {
             return new Span(
                     span.target(),
@@ -64,7 +68,8 @@ final class BackupListCommand extends AgentCommand {
                     span.earliest().toString(),
                     span.firstRevision(),
                     span.latest().toString(),
-                    span.lastRevision());
+                    span.lastRevision(),
+                    span.caveats());
         }
     }
 
@@ -74,7 +79,7 @@ final class BackupListCommand extends AgentCommand {
         List<String> searched = new ArrayList<>();
         List<RestorableSpan> spans = new ArrayList<>();
         for (String one : locations()) {
-            try (BackupCatalog catalog = BackupCommand.catalog(this, one, s3)) {
+            try (BackupCatalog catalog = BackupCommand.catalog(one, versions.of(one, () -> s3.settings(this)))) {
                 entries.addAll(catalog.entries(name -> true));
                 spans.addAll(RestorableSpan.in(catalog.target()));
                 searched.add(catalog.target().location(""));
@@ -94,11 +99,9 @@ final class BackupListCommand extends AgentCommand {
         if (location != null) {
             return List.of(location);
         }
-        Configuration config = Configuration.load(Map.of(), System.getenv(), folder().config());
-        ContinuousSettings continuous =
-                ContinuousSettings.of(SharedSettings.lastKnown(folder()).applyTo(config), folder().root());
+        ContinuousSettings continuous = ContinuousSettings.of(SharedSettings.inEffect(folder()), folder().root());
         return Stream.concat(
-                        scheduledLocations(BackupSettings.of(config, folder().root())).stream(),
+                        scheduledLocations(BackupSettings.of(folder())).stream(),
                         Stream.ofNullable(continuous).map(ContinuousSettings::target))
                 .distinct()
                 .toList();
@@ -141,7 +144,8 @@ final class BackupListCommand extends AgentCommand {
                 + (numbered ? ", timeline " + span.timeline() : "")
                 + (span.encrypted() ? ", encrypted" : "") + ": from "
                 + RecoveryTime.formatStart(span.earliest()) + " (revision " + span.firstRevision() + ") to "
-                + RecoveryTime.format(span.latest().toEpochMilli()) + " (revision " + span.lastRevision() + ")";
+                + RecoveryTime.format(span.latest().toEpochMilli()) + " (revision " + span.lastRevision() + ")"
+                + span.caveats().stream().map(text -> "\n  " + text).collect(Collectors.joining());
     }
 
     private void addRow(TextTable table, Entry entry) {

@@ -7,6 +7,8 @@ import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.backup.VerifiedFile;
+import io.quorlite.agent.data.restore.DecryptedFile;
+import io.quorlite.agent.data.restore.RecoverySequence;
 import io.quorlite.agent.data.restore.RunningRestore;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.ExitCode;
@@ -17,7 +19,6 @@ import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +27,11 @@ import org.jspecify.annotations.Nullable;
  * restart.
  */
 final class ClusterRestore {
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(2);
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final AgentCommand command;
     private final AdminClient node;
     private final String source;
+    private final DecryptedFile opened;
     private final Path file;
     private final ProgressLines progress;
 
@@ -41,7 +41,8 @@ final class ClusterRestore {
             long backupRevision,
             long replacedRevision,
             long replacedKeys,
-            List<String> changes)
+            List<String> changes,
+            List<String> notCarried)
             implements Inlined {}
 
     /** @param keys the number of keys in the backup; null for an etcd snapshot */
@@ -51,39 +52,49 @@ final class ClusterRestore {
      * Prepares an online restore of one backup file.
      *
      * @param source the backup as the user gave it, for messages
-     * @param file the file to upload: the backup itself or its decrypted copy
+     * @param opened the file to upload: the backup itself or its decrypted copy
      */
-    ClusterRestore(AgentCommand command, String source, Path file) {
+    ClusterRestore(AgentCommand command, String source, DecryptedFile opened) {
         this.command = command;
         this.node = AdminClients.open(command);
         this.source = source;
-        this.file = file;
+        this.opened = opened;
+        this.file = opened.file();
         this.progress = new ProgressLines(command);
     }
 
     ExitCode run(boolean dryRun, RestoreOptions options) throws IOException, InterruptedException {
         VerifiedFile backup = VerifiedFile.of(file, source);
-        RunningRestore restore = new RunningRestore(node, file, options, progress);
-        RestorePlan plan = restore.plan(command.timeout(CALL_TIMEOUT));
-        List<String> changes = restore.changes(plan);
+        RunningRestore restore = new RunningRestore(node, opened, options, command::timeout, progress);
+        RecoverySequence.Report report = RecoverySequence.run(restore, () -> !dryRun && confirm(restore));
         if (dryRun) {
             progress.done("backup is whole", "backup verified", BackupCommand.describe(backup));
-            printDryRun(plan, backup, changes, KeyPreview.ofRunning(command, node, file, true));
-            return ExitCode.OK;
+            printDryRun(
+                    restore.plan(), backup, restore.changes(), KeyPreview.ofRunning(command, node, file, true), report);
+        } else {
+            progress.done("backup restored", BackupCommand.describe(backup));
+            report(restore.revision(), restore.plan(), backup, restore.changes(), report);
         }
-        KeyPreview.ofRunning(command, node, file, false).print(progress);
-        changes.forEach(progress::say);
-        Confirmation.ask(
-                command,
-                "Replace the " + KeyPreview.keys(plan.currentKeys()) + " of the running cluster with the data in "
-                        + source + "?");
-        long revision = restore.upload(command.timeout(DEFAULT_TIMEOUT));
-        progress.done("backup restored", BackupCommand.describe(backup));
-        report(revision, plan, backup, changes);
         return ExitCode.OK;
     }
 
-    private void printDryRun(RestorePlan plan, VerifiedFile backup, List<String> changes, KeyPreview preview)
+    /** Shows the effects of the restore. Returns true, or throws if the operator declines. */
+    private boolean confirm(RunningRestore restore) throws IOException {
+        KeyPreview.ofRunning(command, node, file, false).print(progress);
+        restore.changes().forEach(progress::say);
+        Confirmation.ask(
+                command,
+                "Replace the " + KeyPreview.keys(restore.plan().currentKeys())
+                        + " of the running cluster with the data in " + source + "?");
+        return true;
+    }
+
+    private void printDryRun(
+            RestorePlan plan,
+            VerifiedFile backup,
+            List<String> changes,
+            KeyPreview preview,
+            RecoverySequence.Report report)
             throws IOException {
         boolean countable = !EtcdSnapshot.isEtcdSnapshot(file);
         long keys = countable ? BackupFiles.keys(file) : 0;
@@ -95,20 +106,40 @@ final class ClusterRestore {
                 + ", and older revisions would count as compacted.");
         preview.print(progress);
         changes.forEach(progress::say);
+        progress.say(report.text());
         progress.say("Nothing was changed.");
         Restored restored = new Restored(
-                true, plan.revision(), backup.revision(), plan.currentRevision(), plan.currentKeys(), changes);
+                true,
+                plan.revision(),
+                backup.revision(),
+                plan.currentRevision(),
+                plan.currentKeys(),
+                changes,
+                report.notCarried());
         progress.lastStep(
                 "Restoration", new Planned(restored, countable ? (Long) keys : null, backup.bytes(), preview));
     }
 
-    private void report(long revision, RestorePlan plan, VerifiedFile backup, List<String> changes) {
+    private void report(
+            long revision,
+            RestorePlan plan,
+            VerifiedFile backup,
+            List<String> changes,
+            RecoverySequence.Report report) {
         progress.say("The cluster continues at revision " + revision + ".");
         progress.say("Each node saved the previous data as a backup in its data directory: db/before-" + revision
                 + ".db. To undo this restore, restore that file. The last three such backups are kept.");
+        progress.say(report.text());
         progress.lastStep(
                 "Restoration",
-                new Restored(false, revision, backup.revision(), plan.currentRevision(), plan.currentKeys(), changes));
+                new Restored(
+                        false,
+                        revision,
+                        backup.revision(),
+                        plan.currentRevision(),
+                        plan.currentKeys(),
+                        changes,
+                        report.notCarried()));
         if (command.global.output == OutputForm.QUIET) {
             command.out().println(revision);
         }

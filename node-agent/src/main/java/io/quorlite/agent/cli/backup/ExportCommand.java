@@ -2,13 +2,12 @@ package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.data.migration.ClientCredentials;
-import io.quorlite.agent.data.migration.Contents;
 import io.quorlite.agent.data.migration.CopySource;
+import io.quorlite.agent.data.migration.CopySteps;
 import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.EtcdConnection;
 import io.quorlite.agent.data.migration.EtcdLogin;
 import io.quorlite.agent.data.migration.EtcdSource;
-import io.quorlite.agent.data.migration.KeyComparison;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
@@ -66,25 +65,25 @@ public final class ExportCommand extends AgentCommand {
         Bytes keys = Bytes.utf8(prefix);
         try (CopySource source = new EtcdSource(LocalEtcdEndpoint.open(here), keys);
                 CopyTarget target = CopyTarget.withEmptyPrefix(EtcdConnection.open(to, files), keys)) {
-            CopySteps steps = new CopySteps(
-                    this,
-                    source,
-                    target,
-                    "export " + to + " " + prefix,
-                    "Export to an etcd with a new data directory.");
-            Contents contents = steps.inspect();
-            steps.noteOmitted("history, revisions, users, roles, compact_rev_key and SQL databases");
-            if (dryRun) {
-                steps.printDryRun("Export");
+            CopyOutput output = new CopyOutput(this, "Export");
+            CopySteps.Copied copied = new CopySteps(
+                            source,
+                            target,
+                            folder().root(),
+                            "export " + to + " " + prefix,
+                            "Export to an etcd with a new data directory.",
+                            output.lines,
+                            output::interrupted)
+                    .export(dryRun);
+            if (copied == null) {
+                output.dryRun(source, target);
                 return ExitCode.OK;
             }
-            KeyComparison comparison = steps.copyAndCompare(contents);
-            steps.report("Export", contents, comparison);
-            var unused = steps.warnOfRevisions(
-                    comparison,
+            output.copied(
+                    copied,
                     "Alternatively, first raise etcd's revision by restoring a snapshot of it: etcdutl"
-                            + " snapshot restore FILE --mark-compacted --bump-revision " + comparison.revision());
-            steps.say("Point kube-apiserver at:  --etcd-servers=" + to);
+                            + " snapshot restore FILE --mark-compacted --bump-revision " + copied.sourceRevision());
+            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + to);
             return ExitCode.OK;
         }
     }

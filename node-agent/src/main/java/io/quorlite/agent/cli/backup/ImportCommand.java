@@ -1,27 +1,17 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.routes.RevisionRoute;
-import io.quorlite.agent.admin.routes.RevisionRoute.Raised;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.data.migration.ClientCredentials;
-import io.quorlite.agent.data.migration.Contents;
 import io.quorlite.agent.data.migration.CopySource;
+import io.quorlite.agent.data.migration.CopySteps;
 import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.EtcdLogin;
-import io.quorlite.agent.data.migration.KeyComparison;
 import io.quorlite.agent.data.migration.Sources;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.memory.HeapLimits;
-import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,7 +19,6 @@ import picocli.CommandLine.Option;
 /** {@code import}: copies all keys of another store into this empty cluster. */
 @Command(name = "import")
 public final class ImportCommand extends AgentCommand {
-    private static final Duration CALL = Duration.ofSeconds(60);
 
     @Option(
             names = "--from",
@@ -78,69 +67,34 @@ public final class ImportCommand extends AgentCommand {
         Bytes keys = Bytes.utf8(prefix);
         try (CopyTarget target = CopyTarget.empty(LocalEtcdEndpoint.open(here), keys);
                 CopySource source = Sources.open(from, keys, files)) {
-            CopySteps steps = new CopySteps(
-                    this,
-                    source,
-                    target,
-                    "import " + from + " " + prefix,
-                    "Import into a new cluster. To create one: node-agent init --data-dir NEW_DIR");
-            Contents contents = steps.inspect();
-            requireHeap(contents);
-            steps.noteOmitted("history, revisions, users, roles and compact_rev_key");
-            if (dryRun) {
-                steps.printDryRun("Import");
+            CopyOutput output = new CopyOutput(this, "Import");
+            CopySteps.Copied copied = new CopySteps(
+                            source,
+                            target,
+                            folder().root(),
+                            "import " + from + " " + prefix,
+                            "Import into a new cluster. To create one: node-agent init --data-dir NEW_DIR",
+                            output.lines,
+                            output::interrupted)
+                    .importInto(AdminClients.open(this), dryRun);
+            if (copied == null) {
+                output.dryRun(source, target);
                 return ExitCode.OK;
             }
-            // Raise the revision before copying, so that the keys get revisions that no client has seen. Skip that when
-            // resuming: it compacts the history that a resumed copy needs.
-            if (!target.hasUnfinishedCopy()) {
-                var unused = raiseRevisionAbove(contents.revision());
-            }
-            KeyComparison comparison = steps.copyAndCompare(contents);
-            raiseRevisionAbove(comparison.revision()).ifPresent(steps::revisionRaised);
-            steps.report("Import", contents, comparison);
-            printRevisionAdvice(steps, comparison);
-            steps.say("Point kube-apiserver at:  --etcd-servers=" + here);
+            report(output, copied);
+            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + here);
             return ExitCode.OK;
         }
     }
 
-    private void requireHeap(Contents contents) {
-        IndexMemory index = AdminClients.open(this).nodeStatus(CALL).resources().indexMemory();
-        if (index != null && contents.indexBytes() >= index.limitBytes()) {
-            throw new AgentException(
-                    ExitCode.NO_SPACE,
-                    "NO_SPACE",
-                    "Refused: the source's keys do not fit in this node's heap of " + (index.heapBytes() >> 20)
-                            + " MiB. Nothing was changed.",
-                    "Restart every node with NODE_AGENT_HEAP=" + HeapLimits.heapFor(contents.indexBytes())
-                            + " or more.");
-        }
-    }
-
-    /**
-     * Raises the cluster's revision far above the source's, and compacts the history. The margin is needed because, if
-     * the source is a file, clients may have seen later revisions. Returns the new revision, or empty if the cluster
-     * has not finalized an upgrade to 0.4.
-     */
-    private OptionalLong raiseRevisionAbove(long sourceRevision) {
-        AdminClient node = AdminClients.open(this);
-        if (node.clusterStatus(CALL).clusterRelease().compareTo(new Release(0, 4)) < 0) {
-            return OptionalLong.empty();
-        }
-        Raised wanted = new Raised(sourceRevision + BackupFiles.REVISIONS_SKIPPED);
-        return OptionalLong.of(
-                node.post(RevisionRoute.PATH, wanted, Raised.class, CALL).revision());
-    }
-
-    private void printRevisionAdvice(CopySteps steps, KeyComparison comparison) {
-        long behind = steps.warnOfRevisions(
-                comparison, "Alternatively, first raise this cluster's revision above the source's:");
+    private void report(CopyOutput output, CopySteps.Copied copied) {
+        long behind = copied.sourceRevision() - copied.targetRevision();
+        output.copied(copied, "Alternatively, first raise this cluster's revision above the source's:");
         if (behind > 0) {
             long bump = behind + BackupFiles.REVISIONS_SKIPPED;
-            boolean clockSuffices = comparison.revision() < BackupFiles.REVISIONS_SKIPPED;
-            steps.say(hint("    node-agent backup create -f moved.db" + global.dataDirOption()));
-            steps.say(hint("    node-agent restore moved.db --yes" + global.dataDirOption()
+            boolean clockSuffices = copied.sourceRevision() < BackupFiles.REVISIONS_SKIPPED;
+            output.lines.say(hint("    node-agent backup create -f moved.db" + global.dataDirOption()));
+            output.lines.say(hint("    node-agent restore moved.db --yes" + global.dataDirOption()
                     + (clockSuffices ? "" : " --bump-revision " + bump)));
         }
     }

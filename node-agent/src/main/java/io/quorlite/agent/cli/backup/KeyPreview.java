@@ -3,8 +3,8 @@ package io.quorlite.agent.cli.backup;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.data.KeySources;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.data.keys.KeyFiles;
 import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.agent.data.keys.NodeKeys;
 import io.quorlite.agent.data.keys.ScratchSpace;
@@ -53,7 +53,7 @@ record KeyPreview(
         if (!folder.hasData()) {
             return dryRun ? compare(command, backup, () -> null, true) : NONE;
         }
-        return compare(command, backup, () -> KeySources.ofStopped(folder), dryRun);
+        return compare(command, backup, () -> KeyFiles.ofStopped(folder), dryRun);
     }
 
     /** Compares a backup with a running cluster's keys, if the user will see the result before the restore. Never throws. */
@@ -77,7 +77,7 @@ record KeyPreview(
                                 + " minutes; --dry-run has no time limit");
             }
         };
-        try (KeyVersions wanted = KeySources.ofFile(backup, "");
+        try (KeyVersions wanted = KeyFiles.ofFile(backup, "");
                 KeyVersions current = currentKeys.open()) {
             return of(WholeComparison.of(wanted, current, ScratchSpace.ofSqlite(System.getenv()), step));
         } catch (IOException | SQLException | RuntimeException e) {

@@ -154,7 +154,7 @@ final class PartialRestore {
 
     private static void requireRunning(AgentCommand command) {
         try {
-            PartialRestoreSteps.target(command).requireSupported();
+            PartialRestoreDialog.target(command).requireSupported();
         } catch (AgentException e) {
             if (!e.code().equals("NOT_RUNNING")) {
                 throw e;
@@ -201,7 +201,7 @@ final class PartialRestore {
     ExitCode run(RestoreCommand command, String source, Path file, boolean dryRun)
             throws IOException, InterruptedException {
         try {
-            return new PartialRestoreSteps(command, this, source).run(file, dryRun);
+            return new PartialRestoreDialog(command, this, source).run(file, dryRun);
         } catch (DamagedBackupException e) {
             throw BackupInputs.corrupt(source, e);
         } catch (SQLException e) {

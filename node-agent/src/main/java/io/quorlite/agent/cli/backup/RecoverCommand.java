@@ -9,7 +9,9 @@ import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.cluster.recover.LogEnd;
 import io.quorlite.agent.cluster.recover.ReplicaComparison;
 import io.quorlite.agent.cluster.recover.StoppedReplica;
-import io.quorlite.agent.data.backup.continuous.SharedSettings;
+import io.quorlite.agent.cluster.settings.SharedSettings;
+import io.quorlite.agent.data.restore.RecoverySequence;
+import io.quorlite.agent.data.restore.SurvivorRecovery;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.host.config.TextFile;
@@ -98,7 +100,12 @@ public final class RecoverCommand extends GroupCommand {
                 description = "Confirm that writes stored only on the lost members are discarded.")
         boolean accepted;
 
-        record Result(String clusterId, String oldClusterId, String name, List<String> leftBehind) {}
+        record Result(
+                String clusterId,
+                String oldClusterId,
+                String name,
+                List<String> leftBehind,
+                RecoverySequence.Report report) {}
 
         @Override
         public ExitCode execute() throws Exception {
@@ -169,7 +176,13 @@ public final class RecoverCommand extends GroupCommand {
         private void recover(StoppedReplica replica, ProgressLines progress) throws Exception {
             DataFolder folder = replica.folder();
             LogEnd own = replica.end();
-            String clusterId = replica.forceNewCluster(progress);
+            SurvivorRecovery survivor = new SurvivorRecovery(folder, replica.position());
+            RecoverySequence.Report report = RecoverySequence.run(survivor, () -> accepted);
+            String clusterId = survivor.clusterId();
+            progress.done("new cluster", clusterId + " (was " + own.clusterId() + ")");
+            if (survivor.oldCertificates() != null) {
+                progress.done("certificates", "moved the old cluster's certificates to " + survivor.oldCertificates());
+            }
             List<Member> leftBehind = replica.otherMembers();
             progress.say(hint(retirementInstructions(leftBehind)));
             String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
@@ -183,20 +196,22 @@ public final class RecoverCommand extends GroupCommand {
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
                 progress.say(hint("To add each other node again, run here: node-agent add-node" + global.dataDirOption()
                         + "; then: " + Suggestion.on("that node", "join --reset <token>")));
-                progress.say("Clients over TCP need the new certificate in "
-                        + folder.pki().resolve("client.crt"));
+                progress.say("Clients can keep their certificates; admins need the new admin.crt and admin.key in "
+                        + folder.pki());
             } else {
                 progress.say(
                         own.name() + " is stopped. Start it with its usual command. Then add the other members again,"
                                 + " with empty data directories.");
             }
+            progress.say(report.text());
             progress.lastStep(
                     "Recovery",
                     new Result(
                             clusterId,
                             own.clusterId(),
                             own.name(),
-                            leftBehind.stream().map(Member::name).toList()));
+                            leftBehind.stream().map(Member::name).toList(),
+                            report));
         }
 
         /**

@@ -11,11 +11,11 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.lifecycle.ConfigOptions;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.agent.data.backup.VerifiedFile;
-import io.quorlite.agent.data.restore.BackupContinuation;
-import io.quorlite.agent.data.restore.CaChoice;
 import io.quorlite.agent.data.restore.DecryptedFile;
+import io.quorlite.agent.data.restore.RecoverySequence;
 import io.quorlite.agent.data.restore.StoppedRestore;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.DurationText;
@@ -28,9 +28,7 @@ import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
-import io.quorlite.backup.Backup;
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +36,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -103,7 +100,7 @@ public final class RestoreCommand extends AgentCommand {
     @Option(
             names = "--no-continue-backup",
             description =
-                    "Give a stopped or fresh node's new cluster no continuous backup. Use it for a trial beside the running cluster.")
+                    "Give a stopped or fresh node's new cluster no continuous backup, and not the old backup.directory. Use it for a trial beside the running cluster.")
     boolean noContinueBackup;
 
     @Mixin
@@ -128,7 +125,8 @@ public final class RestoreCommand extends AgentCommand {
             List<String> changes,
             boolean keepsCa,
             String continuousTarget,
-            KeyPreview keys) {}
+            KeyPreview keys,
+            RecoverySequence.Report report) {}
 
     /** The result of restoring a stopped or fresh node. A text that does not apply is empty. */
     record Restored(
@@ -139,7 +137,8 @@ public final class RestoreCommand extends AgentCommand {
             boolean keepsCa,
             String continuousTarget,
             String joinToken,
-            String movedTo) {}
+            String movedTo,
+            RecoverySequence.Report report) {}
 
     @Override
     public ExitCode execute() throws Exception {
@@ -189,52 +188,46 @@ public final class RestoreCommand extends AgentCommand {
             RestoredFolder.finishReplacing(folder);
         }
         VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file(), source) : null;
-        StoppedRestore restore = new StoppedRestore(folder, decrypted, source, bump());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
-        CaChoice ca = CaChoice.of(decrypted.clusterCa(), newCa, restored.settings(), source);
-        BackupContinuation continuation = restore.continuation(folder, restored.settings(), !noContinueBackup);
-        long revision = restore.firstRevision();
-        if (!force && !othersRunning) {
-            restore.requireOthersStopped();
-        }
+        NodeSettings node = restored.settings(restored.configuration());
+        StoppedRestore restore = new StoppedRestore(
+                restored,
+                decrypted,
+                source,
+                new StoppedRestore.Choices(bump(), newCa, noContinueBackup, force || othersRunning));
         ProgressLines progress = new ProgressLines(this);
-        KeyPreview keys = KeyPreview.ofStopped(this, folder, decrypted.file(), dryRun);
+        RecoverySequence.Report report =
+                RecoverySequence.run(restore, () -> !dryRun && confirm(progress, restored, restore));
         if (verified != null) {
-            printDryRun(
-                    progress,
-                    revision,
-                    verified,
-                    restored,
-                    restore.others(),
-                    restore.changes(),
-                    keys,
-                    ca,
-                    continuation);
+            printDryRun(progress, verified, restored, restore, report);
             return ExitCode.OK;
         }
-        keys.print(progress);
-        restore.changes().forEach(progress::say);
-        if (restored.replacesData()) {
-            Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + source + "?");
-        }
-        AtomicReference<Backup> backup = new AtomicReference<>();
-        Path aside = restored.make(settings -> backup.set(restore.build(settings, ca)), continuation.settings());
-        progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
-        if (aside != null) {
-            progress.done("old data", "moved to " + aside);
+        progress.done("backup restored", BackupCommand.describe(restore.restored()));
+        if (restore.oldData() != null) {
+            progress.done("old data", "moved to " + restore.oldData());
         }
         NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         progress.done("node " + status.name() + " started", "revision " + status.revision());
-        report(
-                progress,
-                folder,
-                status,
-                restore,
-                aside,
-                ca,
-                continuation,
-                restored.settings().secured() ? joinToken(restore) : null);
+        report(progress, folder, status, restore, report, node.secured() ? joinToken(restore) : null);
         return ExitCode.OK;
+    }
+
+    /** Shows the effects of the restore. Returns true, or throws if the operator declines. */
+    private boolean confirm(ProgressLines progress, RestoredFolder restored, StoppedRestore restore) {
+        KeyPreview.ofStopped(this, restored.folder(), decrypted.file(), false).print(progress);
+        restore.changes().forEach(progress::say);
+        if (restored.replacesData()) {
+            Confirmation.ask(
+                    this, "Move the data in " + restored.folder().root() + " aside and restore " + source + "?");
+        }
+        String target = restore.continuation().target();
+        if (target != null && Terminal.isInteractive()) {
+            Confirmation.ask(
+                    this,
+                    "The new cluster becomes the latest state of the backup in " + target
+                            + ". For a trial, add --no-continue-backup instead. Is the old cluster permanently down?");
+        }
+        return true;
     }
 
     private ExitCode restoreRunning(DataFolder folder) throws IOException, InterruptedException {
@@ -243,7 +236,7 @@ public final class RestoreCommand extends AgentCommand {
         if (newCa) {
             throw newCaOfRunningCluster();
         }
-        return new ClusterRestore(this, source, decrypted.file())
+        return new ClusterRestore(this, source, decrypted)
                 .run(
                         dryRun,
                         new RestoreOptions(
@@ -265,15 +258,14 @@ public final class RestoreCommand extends AgentCommand {
 
     private void printDryRun(
             ProgressLines progress,
-            long revision,
             VerifiedFile backup,
             RestoredFolder restored,
-            List<Member> others,
-            List<String> changes,
-            KeyPreview keys,
-            CaChoice ca,
-            BackupContinuation continuation) {
-        NodeSettings settings = restored.settings();
+            StoppedRestore restore,
+            RecoverySequence.Report report) {
+        NodeSettings settings = restored.settings(restored.configuration());
+        long revision = restore.firstRevision();
+        List<String> changes = restore.changes();
+        KeyPreview keys = KeyPreview.ofStopped(this, restored.folder(), decrypted.file(), true);
 
         progress.done("backup is whole", "backup verified", BackupCommand.describe(backup));
         progress.say("Would "
@@ -283,9 +275,11 @@ public final class RestoreCommand extends AgentCommand {
                 + ". Older revisions would count as compacted. Writes made after the backup would be lost.");
         keys.print(progress);
         changes.forEach(progress::say);
-        ca.plan().forEach(progress::say);
-        continuation.plan().forEach(progress::say);
-        others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
+        restore.ca().plan().forEach(progress::say);
+        restore.continuation().plan().forEach(progress::say);
+        restore.settings().describe().forEach(progress::say);
+        progress.say(report.text());
+        restore.others().forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
         progress.say("Nothing was changed.");
         progress.lastStep(
                 "Restoration",
@@ -295,9 +289,10 @@ public final class RestoreCommand extends AgentCommand {
                         revision,
                         restored.replacesData(),
                         changes,
-                        ca.keepsCa(),
-                        Objects.requireNonNullElse(continuation.target(), ""),
-                        keys));
+                        restore.ca().keepsCa(),
+                        Objects.requireNonNullElse(restore.continuation().target(), ""),
+                        keys,
+                        report));
     }
 
     /** Creates a token for the other nodes. Returns null if that fails, because the restore itself has succeeded. */
@@ -316,10 +311,9 @@ public final class RestoreCommand extends AgentCommand {
             DataFolder folder,
             NodeStatus status,
             StoppedRestore restore,
-            @Nullable Path aside,
-            CaChoice ca,
-            BackupContinuation continuation,
+            RecoverySequence.Report report,
             @Nullable TokenReply token) {
+        Path aside = restore.oldData();
         String id = LeafIdentity.shortId(status.clusterId());
         progress.say("Cluster " + id + " is ready, with one node.");
         if (!restore.others().isEmpty()) {
@@ -327,21 +321,27 @@ public final class RestoreCommand extends AgentCommand {
                     + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
                     + Suggestion.on("each of them", "reset --yes")));
         }
-        ca.outcome(folder).forEach(progress::say);
-        continuation.outcome().forEach(progress::say);
+        restore.ca().outcome(folder).forEach(progress::say);
+        restore.continuation().outcome().forEach(progress::say);
+        restore.settings().describe().forEach(progress::say);
         if (aside != null) {
             progress.say(hint("To return to the old data: node-agent stop" + global.dataDirOption()
                     + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside)));
         }
+        progress.say(report.text());
         if (token == null) {
-            progress.say(hint("To add each other node, run here: node-agent add-node" + global.dataDirOption()
-                    + "; then: " + Suggestion.on("that node", "join --reset <token>")));
+            progress.say(
+                    hint("To add each other node, run here: node-agent add-node" + global.dataDirOption() + "; then: "
+                            + Suggestion.on(
+                                    "that node",
+                                    "join --reset <token>" + restore.settings().joinOptions())));
         } else {
             progress.say("Run this on each other host (valid "
                     + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + token.uses() + " times):");
             progress.say("");
             progress.say("    " + SuggestedCommands.typedName() + " join "
-                    + (restore.others().isEmpty() ? "" : "--reset ") + token.token());
+                    + (restore.others().isEmpty() ? "" : "--reset ") + token.token()
+                    + restore.settings().joinOptions());
         }
         progress.lastStep(
                 "Restoration",
@@ -350,10 +350,11 @@ public final class RestoreCommand extends AgentCommand {
                         status.clusterId(),
                         status.name(),
                         status.revision(),
-                        ca.keepsCa(),
-                        Objects.requireNonNullElse(continuation.target(), ""),
+                        restore.ca().keepsCa(),
+                        Objects.requireNonNullElse(restore.continuation().target(), ""),
                         token == null ? "" : token.token(),
-                        aside == null ? "" : aside.toString()));
+                        aside == null ? "" : aside.toString(),
+                        report));
         if (global.output == OutputForm.QUIET) {
             out().println(id);
         }

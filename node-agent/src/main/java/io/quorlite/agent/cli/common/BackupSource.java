@@ -1,14 +1,18 @@
 package io.quorlite.agent.cli.common;
 
+import io.quorlite.agent.data.backup.BackupSettings;
 import io.quorlite.agent.data.backup.continuous.Recovery;
 import io.quorlite.agent.data.backup.targets.BackupTargets;
+import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.data.restore.BackupOpener;
 import io.quorlite.agent.data.restore.DecryptedFile;
 import io.quorlite.agent.data.restore.RecoveryTimeParser;
+import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -45,7 +49,8 @@ public final class BackupSource {
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
-            description = "Decrypt the backup with the passphrase in the first line of this file.")
+            description =
+                    "Decrypt the backup with the passphrase in the first line of this file (default: the local node's backup.passphraseFile).")
     @Nullable Path passphraseFile;
 
     @Option(
@@ -56,6 +61,9 @@ public final class BackupSource {
 
     @Mixin
     final S3Options s3 = new S3Options();
+
+    @Mixin
+    final VersionsOption versions = new VersionsOption();
 
     /** Returns whether the user selected a point of a continuous backup. */
     public boolean hasPoint() {
@@ -70,8 +78,10 @@ public final class BackupSource {
         }
         DecryptedFile opened = new BackupOpener(
                         passphraseFile,
+                        knownPassphraseFile(command.folder()),
+                        ScratchSpace.ofSqlite(System.getenv()).directory(),
                         bareEtcdDatabase,
-                        () -> s3.settings(command),
+                        versions.of(source, () -> s3.settings(command)),
                         Recovery.Options.of(timeline == null ? 0 : timeline, ignoreHashMismatch),
                         new SourceProgress(command))
                 .open(source, point);
@@ -84,6 +94,16 @@ public final class BackupSource {
                     "Name the directory or S3 prefix of the setting backup.continuous.target.");
         }
         return opened;
+    }
+
+    /** Returns the local node's passphrase file, or null if this user cannot read that file or the configuration. */
+    private static @Nullable Path knownPassphraseFile(DataFolder folder) {
+        try {
+            Path file = BackupSettings.of(folder).passphraseFile();
+            return file != null && Files.isReadable(file) ? file : null;
+        } catch (AgentException unreadable) {
+            return null;
+        }
     }
 
     private @Nullable RecoveryPoint point() {

@@ -104,6 +104,7 @@ public final class ProgressLines implements ProgressListener {
     }
 
     /** Prints a line of text, unless the output is machine-readable or quiet. */
+    @Override
     public void say(String text) {
         if (!form.isMachine() && form != OutputForm.QUIET) {
             endLine();

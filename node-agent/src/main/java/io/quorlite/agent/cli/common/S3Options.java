@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.data.backup.continuous.SharedSettings;
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.targets.BackupTargets;
 import io.quorlite.agent.data.backup.targets.S3Location;
 import io.quorlite.agent.data.backup.targets.S3Settings;
@@ -68,7 +68,8 @@ public final class S3Options {
                 proxy == null ? node.proxy() : parse("--s3-proxy", proxy, S3Settings::parseProxy),
                 credentialsFile == null ? node.credentialsFile() : credentialsFile.toAbsolutePath(),
                 profile == null ? node.profile() : profile,
-                node.variables());
+                node.variables(),
+                null);
     }
 
     /**

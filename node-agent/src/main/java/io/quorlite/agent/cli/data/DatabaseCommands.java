@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.operations.Downloads;
 import io.quorlite.agent.admin.routes.DatabaseRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -10,16 +11,13 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.sql.databases.ImportProgress;
 import io.quorlite.agent.sql.databases.SqliteFile;
 import io.quorlite.agent.sql.databases.Transfer;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.http.Json;
-import io.quorlite.internal.storage.files.DurableFile;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +32,6 @@ import picocli.CommandLine.Parameters;
 public final class DatabaseCommands {
     private static final Duration CALL = Duration.ofSeconds(60);
     private static final Duration TRANSFER = Duration.ofHours(6);
-    private static final int BUFFER_BYTES = 64 << 10;
 
     private DatabaseCommands() {}
 
@@ -53,44 +50,6 @@ public final class DatabaseCommands {
                 tables.size() == 1 ? "table" : "tables",
                 rows,
                 rows == 1 ? "row" : "rows");
-    }
-
-    /** Exports a database of the cluster. The file gets its final name only after it is complete and synced. */
-    public static void download(AgentCommand command, String name, boolean stale, Path target, ProgressLines lines)
-            throws IOException {
-        Path unfinished = target.resolveSibling(target.getFileName() + ".part");
-        lines.inProgress("copy", "the node is copying the database", 0, 0);
-        try {
-            AdminClients.open(command)
-                    .download(
-                            "POST",
-                            DatabaseRoutes.fileOf(name, stale),
-                            (body, length) -> receive(body, length, unfinished, lines),
-                            command.timeout(TRANSFER));
-            DurableFile.rename(unfinished, target);
-        } finally {
-            lines.endLine();
-            Files.deleteIfExists(unfinished);
-        }
-    }
-
-    private static void receive(InputStream body, long length, Path file, ProgressLines lines) throws IOException {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        try (OutputStream out = Files.newOutputStream(file)) {
-            for (long received = 0; received < length; ) {
-                int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
-                if (read < 0) {
-                    throw new EOFException("the database download ended prematurely after " + Sizes.format(received));
-                }
-                out.write(buffer, 0, read);
-                received += read;
-                lines.inProgress(
-                        "receive",
-                        "receiving " + Sizes.format(received) + " / " + Sizes.format(length),
-                        received,
-                        length);
-            }
-        }
     }
 
     @Command(name = "list")
@@ -199,29 +158,6 @@ public final class DatabaseCommands {
         }
     }
 
-    public record ImportProgress(ProgressLines lines) implements Transfer.Progress {
-        @Override
-        public void uploaded(long bytes, long totalBytes) {
-            lines.inProgress(
-                    "copy",
-                    bytes < totalBytes
-                            ? "uploading " + Sizes.format(bytes) + " / " + Sizes.format(totalBytes)
-                            : "the leader is checking and replicating " + Sizes.format(totalBytes),
-                    bytes,
-                    totalBytes);
-        }
-
-        @Override
-        public void copied(String table, long rows) {
-            lines.inProgress("copy", String.format(Locale.ROOT, "copying %s: %,d rows", table, rows), rows, 0);
-        }
-
-        @Override
-        public void compared(String table, long rows) {
-            lines.inProgress("compare", String.format(Locale.ROOT, "comparing %s: %,d rows", table, rows), rows, 0);
-        }
-    }
-
     @Command(name = "export")
     static final class Export extends AgentCommand {
         @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
@@ -244,7 +180,7 @@ public final class DatabaseCommands {
         public ExitCode execute() throws IOException {
             Path target = NewFile.at(file, name + ".db");
             ProgressLines lines = new ProgressLines(this);
-            download(this, name, stale, target, lines);
+            Downloads.database(AdminClients.open(this), name, stale, target, timeout(TRANSFER), lines);
             lines.done("exported", Sizes.format(Files.size(target)) + " in " + target);
             lines.result("DatabaseExport", new Exported(name, target.toString()));
             if (global.output == OutputForm.QUIET) {

@@ -5,31 +5,24 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.BackupSource;
 import io.quorlite.agent.data.backup.BackupInputs;
-import io.quorlite.agent.data.keys.FileKeys;
+import io.quorlite.agent.data.keys.KeyFiles;
 import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.agent.data.keys.NodeKeys;
-import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.data.restore.DecryptedFile;
 import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.storage.directory.DirectoryInUseException;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 
 /**
  * Opens the source from which {@code sql --kv} reads etcd keys: a running node, a stopped node's data directory, or a
- * backup. If a temporary copy of the database is needed, its file is deleted as soon as it is open, so the copy
- * disappears however the command exits.
+ * backup.
  */
-public final class KeySources {
+final class KeySources {
     /** The default timeout of one admin API request for a page of keys. */
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -65,7 +58,7 @@ public final class KeySources {
         }
         DataFolder folder = command.folder();
         String[] log = new String[1];
-        KeyVersions keys = throughCopy(
+        KeyVersions keys = KeyFiles.throughCopy(
                 copyDirectory -> {
                     try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
                         stopped.saveRollbackCopy(copyDirectory);
@@ -112,53 +105,9 @@ public final class KeySources {
     static KeyVersions ofBackup(AgentCommand command, BackupSource options, String source, String prefix)
             throws IOException {
         try (DecryptedFile decrypted = options.open(command, source)) {
-            return ofFile(decrypted.file(), prefix);
+            return KeyFiles.ofFile(decrypted.file(), prefix);
         } catch (DamagedBackupException e) {
             throw BackupInputs.corrupt(source, e);
-        }
-    }
-
-    /** Opens the keys of a plain backup or an etcd snapshot. */
-    public static FileKeys ofFile(Path file, String prefix) throws IOException {
-        if (EtcdSnapshot.isEtcdSnapshot(file)) {
-            return throughCopy(
-                    copyDirectory -> {
-                        Path backup = copyDirectory.resolve("snapshot.db");
-                        var unused = EtcdSnapshot.toBackup(file, backup);
-                        return backup;
-                    },
-                    prefix);
-        }
-        var unused = BackupFiles.read(file); // rejects a file that is not a backup or is truncated
-        return FileKeys.open(file, KeyText.parse(prefix));
-    }
-
-    /** Copies a stopped node's key-value database and opens the copy, without printing anything. */
-    public static FileKeys ofStopped(DataFolder folder) throws IOException {
-        return throughCopy(
-                copyDirectory -> {
-                    try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
-                        stopped.saveRollbackCopy(copyDirectory);
-                    }
-                    return copyDirectory.resolve("quorlite.db");
-                },
-                "");
-    }
-
-    private interface Copy {
-        /**
-         * Copies or converts a key-value database into {@code directory}, and returns the path of the new file.
-         *
-         * @param directory an empty, private temporary directory
-         */
-        Path into(Path directory) throws IOException;
-    }
-
-    private static FileKeys throughCopy(Copy copy, String prefix) throws IOException {
-        ScratchSpace scratchSpace = ScratchSpace.ofSqlite(System.getenv());
-        scratchSpace.require();
-        try (TemporaryDirectory directory = TemporaryDirectory.in(scratchSpace.directory())) {
-            return FileKeys.open(copy.into(directory.path()), KeyText.parse(prefix));
         }
     }
 }

@@ -30,7 +30,8 @@ public final class ReferencePage {
     private static final String SETTINGS = """
             ## Settings
 
-            A *live* setting takes effect immediately, and a *restart* setting when the node next starts. `config set` cannot change a *fixed* setting.""";
+            A *live* setting takes effect immediately, and a *restart* setting when the node next starts. `config set` cannot change a *fixed* setting.
+            [Configuration](configuration.md#settings-of-the-cluster) explains the columns Scope and Recovery.""";
 
     /** Matches a character that can start inline markup. An underscore inside a word cannot. */
     private static final Pattern MARKUP = Pattern.compile("[\\\\`*<\\[~&]|(?<!\\p{Alnum})_|_(?!\\p{Alnum})");
@@ -57,13 +58,21 @@ public final class ReferencePage {
 
     /** Returns the table of settings, with one row for each {@link SettingKey}. */
     public static String settings() {
-        StringBuilder table = new StringBuilder(row("Key", "Option and variable", "Default", "Change", "Description"));
-        table.append("\n| --- | --- | --- | --- | --- |");
+        StringBuilder table = new StringBuilder(
+                row("Key", "Option and variable", "Default", "Change", "Scope", "Recovery", "Description"));
+        table.append("\n| --- | --- | --- | --- | --- | --- | --- |");
         for (SettingKey key : SettingKey.values()) {
             String sources = (key.option().isEmpty() ? "" : code(key.option()) + ", ") + code(key.variable());
             String change = key.change().name().toLowerCase(Locale.ROOT);
             table.append('\n')
-                    .append(row(code(key.path()), sources, code(key.defaultValue()), change, text(key.sentence())));
+                    .append(row(
+                            code(key.path()),
+                            sources,
+                            code(key.defaultValue()),
+                            change,
+                            key.scope().name().toLowerCase(Locale.ROOT),
+                            key.carry().name().toLowerCase(Locale.ROOT),
+                            text(key.sentence())));
         }
         return table.toString();
     }

@@ -4,6 +4,7 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.host.config.ConfigFiles;
 import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
@@ -65,7 +66,8 @@ public final class ConfigCommand extends GroupCommand {
 
         @Override
         public ExitCode execute() {
-            Configuration configuration = load(this, options);
+            DataFolder folder = new DataFolder(options.dataDirectory(this, folder().root()));
+            Configuration configuration = SharedSettings.lastKnown(folder).applyTo(load(this, options));
             if (global.output == OutputForm.JSON || (origin && global.output.isMachine())) {
                 Record result = origin
                         ? new WithOrigins(byPath(key -> shown(configuration, key)))

@@ -1,12 +1,14 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.RunLineParser;
+import io.quorlite.agent.data.restore.FounderRestore;
 import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.host.sysinfo.Finding;
 import io.quorlite.agent.host.sysinfo.HostChecks;
 import io.quorlite.agent.host.sysinfo.Port;
+import io.quorlite.agent.node.JoinTicket;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.RunningNode;
 import io.quorlite.agent.node.lifecycle.NodeSetup;
@@ -14,6 +16,8 @@ import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.datastore.DatastoreConfig;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,10 @@ public record NodeRun(
         }
         NodeSettings node = node(configuration, directory);
         requireFree(node);
+        if (restoreIfFounding(folder, configuration, node)) {
+            configuration = settings.load(folder, null);
+            node = node(configuration, directory);
+        }
         return RunningNode.run(
                 node,
                 configuration,
@@ -56,6 +64,31 @@ public record NodeRun(
                     return again;
                 },
                 out);
+    }
+
+    /** Restores the backup of a standalone node without data, and returns whether it has done so. */
+    private boolean restoreIfFounding(DataFolder folder, Configuration configuration, NodeSettings node)
+            throws IOException, InterruptedException {
+        FounderRestore founder = FounderRestore.in(folder, configuration, settings.file(folder));
+        if (folder.hasData()
+                || !node.peers().isEmpty()
+                || JoinTicket.read(folder).isPresent()) {
+            return false;
+        }
+        AgentLogging.setLevel(configuration);
+        if (!node.secured()) {
+            founder.await(DatastoreConfig.builder(folder.root())
+                    .name(node.name())
+                    .clusterToken(node.clusterToken())
+                    .peerListen(node.listenPeer())
+                    .build());
+            return founder.hasRestored();
+        }
+        AgentException objection = founder.objection("To bring the cluster back, use node-agent restore instead.");
+        if (objection != null) {
+            throw objection;
+        }
+        return false;
     }
 
     private NodeSettings node(Configuration configuration, Path directory) {

@@ -26,7 +26,11 @@ public record SettingsSource(@Nullable Path config, Map<SettingKey, String> give
             warnings.println("WARNING: configuration file " + config + " does not exist; using the defaults");
             warnings.flush();
         }
-        return Configuration.load(given, System.getenv(), config == null ? folder.config() : config);
+        return Configuration.load(given, System.getenv(), file(folder));
+    }
+
+    Path file(DataFolder folder) {
+        return config == null ? folder.config() : config;
     }
 
     /**

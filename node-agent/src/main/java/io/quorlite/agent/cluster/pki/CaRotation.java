@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CaRotation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CaRotation.class);
-    private static final String RECORD = "pki/rotation";
+    static final String RECORD = "pki/rotation";
     private static final long POLL_MILLIS = 1_000;
 
     private final SystemRecords records;

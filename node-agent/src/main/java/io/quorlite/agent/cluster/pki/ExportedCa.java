@@ -13,15 +13,11 @@ import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExportedCa {
     private static final int FORMAT = 1;
-    private static final String ROTATION = "pki/rotation";
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
     /** A CA's certificate and private key, in PEM. */
@@ -91,7 +86,7 @@ public final class ExportedCa {
         if (authorities.stream().noneMatch(Authority::signs)) {
             throw new CertificateException("the cluster's CA has not been replicated to this node yet");
         }
-        SystemRecord rotation = pki.get(ROTATION);
+        SystemRecord rotation = pki.get(CaRotation.RECORD);
         return GSON.toJson(new Document(
                         FORMAT,
                         LeafIdentity.hex(clusterId),
@@ -156,30 +151,30 @@ public final class ExportedCa {
     /** Returns the system records of the restored cluster by name, with the private keys encrypted with {@code kek}. */
     Map<String, Object> records(KeyEncryptionKey kek, Instant now) {
         Map<String, Object> records = new LinkedHashMap<>();
-        Set<String> trusted = all.stream().map(ca -> ca.pin().toString()).collect(Collectors.toSet());
-        X509Certificate longest = all.stream()
-                .map(ClusterCa::certificate)
-                .max(Comparator.comparing(X509Certificate::getNotAfter))
-                .orElseThrow();
         Rotation rotation = document.rotation();
-        SpkiPin remaining = rotation == null ? pin() : SpkiPin.parse(rotation.to());
+        List<IssuedCertificate> unrevoked = new ArrayList<>();
         for (Leaf leaf : document.certificates()) {
             IssuedCertificate issued = leaf.issued();
             records.put(IssuedCertificate.RECORDS + issued.serial(), issued);
             if (leaf.revoked() != null) {
                 records.put(DenyList.RECORDS + issued.serial(), leaf.revoked());
-            } else if (trusted.contains(issued.issuer()) && !InheritedClients.isGrant(issued)) {
-                IssuedCertificate grant = InheritedClients.grant(
-                        clusterId, issued, remaining, now, longest.getNotAfter().toInstant());
-                records.put(IssuedCertificate.RECORDS + grant.serial(), grant);
+            } else {
+                unrevoked.add(issued);
             }
         }
+        InheritedClients.grants(
+                        clusterId,
+                        unrevoked,
+                        all.stream().map(ClusterCa::certificate).toList(),
+                        rotation == null ? pin() : SpkiPin.parse(rotation.to()),
+                        now)
+                .forEach(grant -> records.put(IssuedCertificate.RECORDS + grant.serial(), grant));
         for (ClusterCa ca : all) {
             State state = ca.pin().equals(pin()) ? State.SIGNS : State.BELIEVED;
             records.put(CaRecords.recordName(ca.pin()), CaRecords.encrypted(ca, kek, state));
         }
         if (rotation != null) {
-            records.put(ROTATION, resumed(rotation, now.getEpochSecond()));
+            records.put(CaRotation.RECORD, resumed(rotation, now.getEpochSecond()));
         }
         return records;
     }

@@ -1,16 +1,25 @@
 package io.quorlite.agent.cluster.pki;
 
+import io.quorlite.agent.support.records.DatastoreWaits;
+import io.quorlite.agent.support.records.RecordJson;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.system.SystemTxn;
 import io.quorlite.tls.CertificateCheck;
+import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the clients of the cluster whose backup and CA this cluster was restored from. Every certificate names its
- * cluster, and a restored cluster has a new ID, so the regular {@link ClientCheck} rejects those clients.
+ * Admits the clients of the cluster from which this cluster was recovered with its CA. Every certificate names its
+ * cluster, and a recovered cluster has a new ID, so the regular {@link ClientCheck} rejects those clients.
  *
  * <p>A restore creates a <em>grant</em> for each holder that had an unrevoked certificate in the backup. A grant admits
  * all unrevoked certificates with the old cluster's ID and the holder's role and name, including certificates that were
@@ -100,21 +109,68 @@ public final class InheritedClients {
     }
 
     /**
-     * Returns the record (a grant) that lets a certificate holder of the old cluster {@code clusterId} connect to the
-     * restored cluster.
+     * Returns the grants for the holders of the old cluster's unrevoked certificates.
+     *
+     * @param remaining the CA that is still trusted after any rotation in progress
      */
-    static IssuedCertificate grant(
-            long clusterId, IssuedCertificate issued, SpkiPin issuer, Instant notBefore, Instant notAfter) {
-        return new IssuedCertificate(
-                serial(clusterId, issued.role(), issued.name()),
-                issued.role(),
-                issued.name(),
-                null,
-                null,
-                issuer.toString(),
-                notBefore.getEpochSecond(),
-                notAfter.getEpochSecond(),
-                null);
+    static List<IssuedCertificate> grants(
+            long clusterId,
+            List<IssuedCertificate> unrevoked,
+            List<X509Certificate> cas,
+            SpkiPin remaining,
+            Instant now) {
+        Set<String> trusted = cas.stream().map(ca -> SpkiPin.of(ca).toString()).collect(Collectors.toSet());
+        long notAfter = cas.stream()
+                .mapToLong(ca -> ca.getNotAfter().toInstant().getEpochSecond())
+                .max()
+                .orElseThrow();
+        return unrevoked.stream()
+                .filter(issued -> trusted.contains(issued.issuer()) && !isGrant(issued))
+                .map(issued -> new IssuedCertificate(
+                        serial(clusterId, issued.role(), issued.name()),
+                        issued.role(),
+                        issued.name(),
+                        null,
+                        null,
+                        remaining.toString(),
+                        now.getEpochSecond(),
+                        notAfter,
+                        null))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Admits the clients of the cluster that this node has left with {@code recover force-single}, if it has just done
+     * so. Call this before the node issues its new certificates, and before the lost members' certificates are revoked.
+     * Safe to call again after a crash.
+     */
+    public void inheritFromFormerCluster(PkiDirectory directory) throws IOException {
+        OptionalLong former = directory.formerCluster();
+        if (former.isEmpty() || directory.hasNode()) {
+            return;
+        }
+        DatastoreWaits.awaitOrThrowIo(records.sync(), "reading the old cluster's certificates");
+        CaRecords cas = new CaRecords(records);
+        List<SystemTxn.Change> changes = new ArrayList<>();
+        List<IssuedCertificate> unrevoked = new ArrayList<>();
+        for (IssuedCertificate issued : cas.issued()) {
+            if (!isInheritable(issued)) {
+                changes.add(new SystemTxn.Change(IssuedCertificate.RECORDS + issued.serial(), null));
+                changes.add(new SystemTxn.Change(DenyList.RECORDS + issued.serial(), null));
+            } else if (!isRevoked(issued.serial()) && !isGrant(issued)) {
+                changes.add(issued.withoutKeeper().recordChange());
+                unrevoked.add(issued);
+            }
+        }
+        records.get(CaRotation.RECORD)
+                .map(stored -> SpkiPin.parse(
+                        RecordJson.read(stored, CaRotation.Rotation.class).to()))
+                .or(cas::signingPin)
+                .ifPresent(remaining -> grants(former.getAsLong(), unrevoked, cas.trusted(), remaining, clock.instant())
+                        .forEach(grant -> changes.add(grant.recordChange())));
+        DatastoreWaits.commitAll(records, changes, "admitting the old cluster's clients");
+        directory.forgetFormerCluster();
     }
 
     /** Returns the serial number under which {@code certs status} lists the holder's grant. */

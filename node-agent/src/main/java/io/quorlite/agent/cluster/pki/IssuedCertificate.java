@@ -57,6 +57,12 @@ public record IssuedCertificate(
                 serial, role, name, memberId, keptBy, issuer, notBeforeSeconds, notAfterSeconds, description);
     }
 
+    /** Returns this certificate without its tie to a member, whose removal would revoke it. */
+    IssuedCertificate withoutKeeper() {
+        return new IssuedCertificate(
+                serial, role, name, memberId, null, issuer, notBeforeSeconds, notAfterSeconds, external);
+    }
+
     IssuedCertificate replacedBy(String successor) {
         return external == null ? this : with(new External(external.location(), external.lifetimeSeconds(), successor));
     }

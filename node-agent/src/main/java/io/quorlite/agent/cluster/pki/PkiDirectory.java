@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * kek                     the key-encryption key for the CA's private key
  * kek-*                   the key-encryption key of each CA during a rotation
  * join.key                a joining node's key, until the node is a member
+ * former-cluster          the old cluster's ID, from a forced recovery until the next start
  * </pre>
  *
  * Private keys and {@code kek} are readable only by their owner. Every file is replaced atomically and durably.
@@ -42,6 +44,7 @@ public final class PkiDirectory {
     private static final String KEK = "kek";
     private static final String ROTATION_KEK_PREFIX = "kek-";
     private static final String JOIN_KEY = "join.key";
+    private static final String FORMER_CLUSTER = "former-cluster";
 
     private final Path directory;
 
@@ -141,8 +144,13 @@ public final class PkiDirectory {
      * Moves the node, client and admin certificates and their keys to a new subdirectory, and returns its path. The CA
      * file and the key-encryption key stay, so the node issues new certificates at its next start. The node certificate
      * is moved first, so that the next start issues new certificates even after a crash during the move.
+     *
+     * @param formerClusterId the cluster that the certificates name, in hexadecimal
      */
-    public Path setAside() throws IOException {
+    public Path setAside(String formerClusterId) throws IOException {
+        if (hasNode()) {
+            write(FORMER_CLUSTER, formerClusterId + "\n", DurableFile.READABLE);
+        }
         String time = LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
         Path aside = directory.resolve("old-" + time);
         DurableFile.makePrivateDirectory(aside);
@@ -155,6 +163,23 @@ public final class PkiDirectory {
             }
         }
         return aside;
+    }
+
+    /** Returns the cluster whose certificates were set aside, or empty if its clients have been admitted since. */
+    OptionalLong formerCluster() throws IOException {
+        Path file = directory.resolve(FORMER_CLUSTER);
+        try {
+            return Files.exists(file)
+                    ? OptionalLong.of(
+                            Long.parseUnsignedLong(Files.readString(file).strip(), 16))
+                    : OptionalLong.empty();
+        } catch (NumberFormatException e) {
+            throw new IOException(file + " is corrupt; write the old cluster's ID into it, or delete it", e);
+        }
+    }
+
+    void forgetFormerCluster() throws IOException {
+        DurableFile.delete(directory.resolve(FORMER_CLUSTER));
     }
 
     /** Deletes the certificates, private keys and key-encryption keys that a node's failed first start left behind. */

@@ -64,12 +64,7 @@ public final class RestoredCa {
             List<SystemTxn.Change> changes = staged.records().entrySet().stream()
                     .map(entry -> new SystemTxn.Change(entry.getKey(), Bytes.utf8(entry.getValue())))
                     .toList();
-            for (int from = 0; from < changes.size(); from += SystemTxn.CHANGES_MAX) {
-                List<SystemTxn.Change> some =
-                        changes.subList(from, Math.min(changes.size(), from + SystemTxn.CHANGES_MAX));
-                DatastoreWaits.awaitOrThrowIo(
-                        records.commit(new SystemTxn(List.of(), some)), "storing the CA from the backup");
-            }
+            DatastoreWaits.commitAll(records, changes, "storing the CA from the backup");
         }
         DurableFile.delete(file);
     }

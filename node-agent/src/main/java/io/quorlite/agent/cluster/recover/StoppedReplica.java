@@ -2,8 +2,6 @@ package io.quorlite.agent.cluster.recover;
 
 import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.cluster.pki.PkiDirectory;
 import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
@@ -20,7 +18,6 @@ import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,21 +52,6 @@ public record StoppedReplica(DataFolder folder, LogPosition position) {
         return position.members().stream()
                 .filter(member -> member.id() != position.memberId())
                 .toList();
-    }
-
-    /**
-     * Makes this replica the only member of a new cluster, and returns that cluster's ID. The node's certificates are moved aside,
-     * because they contain the old cluster's ID. The CA is kept and issues new certificates at the node's next start.
-     */
-    public String forceNewCluster(ProgressListener progress) throws IOException {
-        long clusterId = Math.max(1, new SecureRandom().nextLong() >>> 1);
-        QuorumLoss.forceNewGroup(folder.root(), clusterId);
-        progress.done("new cluster", LeafIdentity.hex(clusterId) + " (was " + end().clusterId() + ")");
-        if (Files.isDirectory(folder.pki())) {
-            Path aside = new PkiDirectory(folder.pki()).setAside();
-            progress.done("certificates", "moved the old cluster's certificates to " + aside);
-        }
-        return LeafIdentity.hex(clusterId);
     }
 
     /**

@@ -50,7 +50,10 @@ public final class BackupInputs {
                 ExitCode.TOKEN,
                 "WRONG_PASSPHRASE",
                 "Cannot decrypt " + source + ": the passphrase in " + passphraseFile + " is wrong.",
-                "");
+                // a pipe cannot be read again
+                passphraseFile != null && Files.isRegularFile(passphraseFile)
+                        ? passphrase(passphraseFile).peculiarity()
+                        : "");
     }
 
     public static AgentException corrupt(String source, DamagedBackupException corruption) {

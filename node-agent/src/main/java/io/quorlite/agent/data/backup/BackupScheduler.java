@@ -16,6 +16,7 @@ import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.server.internal.grpc.AuditLog;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +65,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final AgeTracker success = new AgeTracker();
     private final AgeTracker failure = new AgeTracker();
     private final AgeTracker othersStart = new AgeTracker();
+    private final Supplier<BackupSettings> source;
     private volatile BackupSettings settings;
     private volatile boolean closed;
     private String lastProblem = "";
@@ -73,13 +76,15 @@ public final class BackupScheduler implements AutoCloseable {
         byte[] export() throws IOException;
     }
 
-    private BackupScheduler(Datastore store, String node, Path staging, BackupSettings settings, CaExport clusterCa) {
+    private BackupScheduler(
+            Datastore store, String node, Path staging, Supplier<BackupSettings> source, CaExport clusterCa) {
         this.clusterCa = clusterCa;
         this.store = store;
         this.records = store.system();
         this.node = node;
         this.staging = staging;
-        this.settings = settings;
+        this.source = source;
+        this.settings = source.get();
     }
 
     /**
@@ -87,10 +92,11 @@ public final class BackupScheduler implements AutoCloseable {
      *
      * @param node this node's name
      * @param staging a local directory for temporary files, which the node cleans at startup
+     * @param source supplies the settings in effect
      */
     public static BackupScheduler start(
-            Datastore store, String node, Path staging, BackupSettings settings, CaExport clusterCa) {
-        BackupScheduler scheduler = new BackupScheduler(store, node, staging, settings, clusterCa);
+            Datastore store, String node, Path staging, Supplier<BackupSettings> source, CaExport clusterCa) {
+        BackupScheduler scheduler = new BackupScheduler(store, node, staging, source, clusterCa);
         scheduler.thread.start();
         // a change to the replicated schedule or backup state may make the next backup due earlier
         store.system().listen(() -> LockSupport.unpark(scheduler.thread));
@@ -101,8 +107,9 @@ public final class BackupScheduler implements AutoCloseable {
         return settings;
     }
 
-    public void settings(BackupSettings changed) {
-        settings = changed;
+    /** Reads the settings again. */
+    public void reload() {
+        settings = source.get();
         LockSupport.unpark(thread);
     }
 
@@ -157,7 +164,8 @@ public final class BackupScheduler implements AutoCloseable {
                     state.failure(),
                     new UnderWay(self, Instant.now().toEpochMilli()));
             if (commit(stored, begun)) {
-                takeBackup(self, own, schedule);
+                // a member that has just joined may not have been notified of the passphrase yet
+                takeBackup(self, source.get(), schedule);
             }
         }
         return left;
@@ -193,6 +201,7 @@ public final class BackupScheduler implements AutoCloseable {
                     new Made(self, node, file, written.bytes(), written.revision(), atMillis, schedule.everyMillis());
             report(state -> new BackupState(made, null, null));
             LOG.info("backup created file={} revision={} bytes={}", file, made.revision(), made.bytes());
+            AuditLog.ofNode("scheduled-backup", file);
             lastProblem = "";
             writer.prune(schedule.keep(), written);
         } catch (IOException | RuntimeException e) {

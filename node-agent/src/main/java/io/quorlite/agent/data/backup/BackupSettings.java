@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.backup;
 
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.targets.BackupTargets;
 import io.quorlite.agent.data.backup.targets.S3Settings;
 import io.quorlite.agent.host.config.Configuration;
@@ -109,7 +110,10 @@ public record BackupSettings(
 
     /** Reads the settings of the node in {@code folder}. The node need not be running. */
     public static BackupSettings of(DataFolder folder) {
-        return of(Configuration.load(Map.of(), System.getenv(), folder.config()), folder.root());
+        return of(
+                SharedSettings.lastKnown(folder)
+                        .applyToScheduled(Configuration.load(Map.of(), System.getenv(), folder.config())),
+                folder.root());
     }
 
     public static boolean isInterval(Duration every) {

@@ -1,13 +1,11 @@
 package io.quorlite.agent.data.restore;
 
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.continuous.Recovery;
-import io.quorlite.agent.data.backup.continuous.SharedSettings;
 import io.quorlite.agent.data.backup.targets.S3Settings;
 import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.NodeSettings;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -26,10 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupContinuation(
         Map<SettingKey, String> settings, @Nullable String target, String whyNot) {
-    private static final List<SettingKey> FROM_BACKUP = List.of(
-            SettingKey.BACKUP_CONTINUOUS_INTERVAL,
-            SettingKey.BACKUP_CONTINUOUS_RETENTION,
-            SettingKey.BACKUP_CONTINUOUS_DRILL);
 
     /**
      * The continuous backup that a file was rebuilt from, and how the command reached it.
@@ -47,15 +41,14 @@ public record BackupContinuation(
     /**
      * Continues the backup that is restored or, for a backup file, the continuous backup of the node's old cluster.
      *
+     * @param old the configuration that was last in effect on the node
      * @param oldHistory the history ID in the node's old data; null if unknown
      * @param wanted false if the operator has declined
      */
     static BackupContinuation of(
-            DecryptedFile backup, DataFolder folder, NodeSettings node, @Nullable String oldHistory, boolean wanted)
-            throws IOException {
+            DecryptedFile backup, Configuration old, NodeSettings node, @Nullable String oldHistory, boolean wanted) {
         Source source = backup.source();
-        Configuration old =
-                SharedSettings.lastKnown(folder).applyTo(Configuration.load(Map.of(), Map.of(), folder.config()));
+
         if (source == null && old.text(SettingKey.BACKUP_CONTINUOUS_TARGET).isBlank()) {
             return new BackupContinuation(Map.of(), null, "");
         }
@@ -63,9 +56,7 @@ public record BackupContinuation(
             return off("--no-continue-backup was given");
         }
         Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
-        SharedSettings.KEYS.stream()
-                .filter(key -> !old.get(key).origin().equals("default"))
-                .forEach(key -> settings.put(key, old.text(key)));
+
         if (source == null) {
             settings.put(SettingKey.BACKUP_CONTINUOUS_CONTINUES, Objects.requireNonNullElse(oldHistory, ""));
             return new BackupContinuation(settings, old.text(SettingKey.BACKUP_CONTINUOUS_TARGET), "");
@@ -86,10 +77,7 @@ public record BackupContinuation(
             return off("the node cannot read the passphrase from " + passphrase + " again");
         }
         SharedSettings stored = source.result.settings();
-        // use the backup's settings only as defaults: the node's own settings are newer than the restored point
-        FROM_BACKUP.stream()
-                .filter(key -> stored.values().containsKey(key.path()))
-                .forEach(key -> settings.putIfAbsent(key, stored.text(key)));
+
         settings.putAll(source.s3 == null ? Map.of() : source.s3.asConfiguration());
         settings.put(SettingKey.BACKUP_CONTINUOUS_TARGET, source.target);
         settings.put(SettingKey.BACKUP_CONTINUOUS_CONTINUES, source.result.history());
@@ -122,14 +110,6 @@ public record BackupContinuation(
                     ? List.of()
                     : List.of("The new cluster has NO continuous backup, because " + whyNot + ".");
         }
-        List<String> files = Stream.of(
-                        SettingKey.BACKUP_PASSPHRASE_FILE,
-                        SettingKey.BACKUP_S3_CREDENTIALS_FILE,
-                        SettingKey.BACKUP_S3_CA_FILE)
-                .map(key -> settings.getOrDefault(key, ""))
-                .filter(file -> !file.isEmpty())
-                .toList();
-        return List.of("The continuous backup continues in " + target + " as a new timeline."
-                + (files.isEmpty() ? "" : " Each other host needs " + String.join(" and ", files) + "."));
+        return List.of("The continuous backup continues in " + target + " as a new timeline.");
     }
 }

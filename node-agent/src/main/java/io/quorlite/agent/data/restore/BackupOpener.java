@@ -11,7 +11,6 @@ import io.quorlite.agent.data.backup.targets.BackupTargets;
 import io.quorlite.agent.data.backup.targets.S3Location;
 import io.quorlite.agent.data.backup.targets.S3Settings;
 import io.quorlite.agent.data.backup.targets.TargetException;
-import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
@@ -30,11 +29,15 @@ import org.jspecify.annotations.Nullable;
  * prefix of a continuous backup.
  *
  * @param passphraseFile the file with the passphrase, or null if none was given
+ * @param knownPassphraseFile the file to use for an encrypted backup if none was given, or null
+ * @param scratch the directory in which a continuous backup is replayed
  * @param bareEtcdDatabase whether to accept a copy of etcd's {@code member/snap/db}, which has no checksum
  * @param s3 is called only for a source in S3
  */
 public record BackupOpener(
         @Nullable Path passphraseFile,
+        @Nullable Path knownPassphraseFile,
+        Path scratch,
         boolean bareEtcdDatabase,
         Supplier<S3Settings> s3,
         Recovery.Options options,
@@ -56,7 +59,9 @@ public record BackupOpener(
         S3Location url = BackupTargets.isS3(source) ? S3Location.parse(source) : null;
         if (url == null && !Files.isDirectory(Path.of(source))) {
             Path file = Path.of(source);
-            return point == null ? DecryptedFile.of(file, passphraseFile, bareEtcdDatabase, file.toString()) : null;
+            return point == null
+                    ? DecryptedFile.of(file, anyPassphraseFile(), bareEtcdDatabase, file.toString())
+                    : null;
         }
         TargetException denied = null;
         if (url != null && point == null && !url.key().isEmpty()) {
@@ -95,7 +100,11 @@ public record BackupOpener(
                 ExitCode.USAGE,
                 "NO_FILE",
                 source + " is neither a backup file nor a continuous backup.",
-                "To see the backups there: node-agent backup list " + (url == null ? source : url.parent()));
+                "To see the backups there: node-agent backup list "
+                        + (url == null
+                                ? source
+                                : url.parent()
+                                        + "\nIf the objects were deleted from a versioned or locked bucket, add --s3-versions-at TIME."));
     }
 
     /**
@@ -117,7 +126,7 @@ public record BackupOpener(
     private DecryptedFile download(BackupTarget target, StoredObject object) throws IOException {
         DownloadedBackup copy = DownloadedBackup.of(target, object, listener);
         try {
-            return DecryptedFile.of(copy.file(), passphraseFile, bareEtcdDatabase, target.location(object.name()))
+            return DecryptedFile.of(copy.file(), anyPassphraseFile(), bareEtcdDatabase, target.location(object.name()))
                     .closing(copy);
         } catch (IOException | RuntimeException e) {
             copy.close();
@@ -125,10 +134,23 @@ public record BackupOpener(
         }
     }
 
+    private @Nullable Path anyPassphraseFile() {
+        return passphraseFile != null ? passphraseFile : knownPassphraseFile;
+    }
+
     private DecryptedFile rebuild(BackupTarget target, RecoveryPoint point) throws IOException {
-        Recovery recovery = list(target);
-        Path parent = ScratchSpace.ofSqlite(System.getenv()).directory();
-        TemporaryDirectory directory = TemporaryDirectory.in(parent);
+        Recovery recovery;
+        Path used = passphraseFile;
+        try {
+            recovery = list(target, used);
+        } catch (PassphraseRequiredException e) {
+            if (knownPassphraseFile == null) {
+                throw BackupInputs.encrypted(target.location(""));
+            }
+            used = knownPassphraseFile;
+            recovery = list(target, used);
+        }
+        TemporaryDirectory directory = TemporaryDirectory.in(scratch);
         boolean rebuilt = false;
         try {
             Path file = directory.path().resolve("backup.db");
@@ -136,11 +158,7 @@ public record BackupOpener(
             listener.replayed(point, result);
             String location = target.location("");
             var source = new BackupContinuation.Source(
-                    location,
-                    BackupTargets.isS3(location) ? s3.get() : null,
-                    passphraseFile,
-                    result,
-                    recovery.lastRevision());
+                    location, BackupTargets.isS3(location) ? s3.get() : null, used, result, recovery.lastRevision());
             DecryptedFile opened = DecryptedFile.temporary(directory, file, recovery.clusterCa(), source);
             rebuilt = true;
             return opened;
@@ -148,7 +166,7 @@ public record BackupOpener(
             throw new AgentException(
                     ExitCode.NO_SPACE,
                     "NO_SPACE",
-                    "Cannot replay the continuous backup in " + parent + ": " + e.getMessage() + ".",
+                    "Cannot replay the continuous backup in " + scratch + ": " + e.getMessage() + ".",
                     "Set TMPDIR to a directory with more space.");
         } catch (OutOfMemoryError e) {
             throw new AgentException(
@@ -165,13 +183,10 @@ public record BackupOpener(
         }
     }
 
-    private Recovery list(BackupTarget target) throws IOException {
+    private Recovery list(BackupTarget target, @Nullable Path file) throws IOException {
         String source = target.location("");
         try {
-            return new Recovery(
-                    target, passphraseFile == null ? null : BackupInputs.passphrase(passphraseFile), listener, options);
-        } catch (PassphraseRequiredException e) {
-            throw BackupInputs.encrypted(source);
+            return new Recovery(target, file == null ? null : BackupInputs.passphrase(file), listener, options);
         } catch (NotEncryptedException e) {
             throw new AgentException(
                     ExitCode.USAGE,
@@ -179,7 +194,7 @@ public record BackupOpener(
                     source + " is not encrypted, so the passphrase cannot prove its origin.",
                     "If that is expected, omit --passphrase-file.");
         } catch (WrongPassphraseException e) {
-            throw BackupInputs.wrongPassphrase(source, passphraseFile);
+            throw BackupInputs.wrongPassphrase(source, file);
         }
     }
 }

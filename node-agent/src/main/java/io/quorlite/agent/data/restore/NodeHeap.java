@@ -3,6 +3,7 @@ package io.quorlite.agent.data.restore;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.TextFile;
 import io.quorlite.agent.host.service.InstalledService;
+import io.quorlite.agent.node.MemoryVariables;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.memory.HeapLimits;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks, before a restore, that the backup's key index fits into the node's JVM heap. The heap size is read from
- * {@code NODE_AGENT_HEAP}, in the service's environment file or else in this process's environment.
+ * {@code NODE_AGENT_HEAP}, in the service's environment file or else in this process's environment or that of the
+ * node's last start.
  */
 final class NodeHeap {
     private static final String VARIABLE = "NODE_AGENT_HEAP";
@@ -35,7 +37,13 @@ final class NodeHeap {
         InstalledService service = InstalledService.of(folder).orElse(null);
         Path file =
                 service == null ? null : Path.of(service.systemd() ? "/etc/default" : "/etc/conf.d", service.name());
-        long heapBytes = bytes(file == null ? System.getenv(VARIABLE) : assigned(file));
+        long heapBytes = bytes(
+                file == null
+                        ? System.getenv()
+                                .getOrDefault(
+                                        VARIABLE,
+                                        MemoryVariables.remembered(folder).getOrDefault(VARIABLE, ""))
+                        : assigned(file));
         if (indexBytes > new HeapLimits(heapBytes).loadableIndexBytes()) {
             throw new AgentException(
                     ExitCode.NO_SPACE,

@@ -2,6 +2,9 @@ package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.routes.RestoreRoute;
+import io.quorlite.agent.admin.routes.RestoredPolicy;
+import io.quorlite.agent.cluster.settings.Inventory;
+import io.quorlite.agent.data.backup.continuous.ContinuousStatus;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
@@ -18,45 +21,126 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A restore that uploads a backup to a running cluster, whose members all load it without a restart.
- *
- * @param file a plain backup or an etcd snapshot
+ * A restore that uploads a backup to a running cluster, whose members all load it without a restart. The cluster
+ * keeps its own policy and settings; with another cluster's data, it also gets those that it lacks. Not thread-safe.
  */
-public record RunningRestore(AdminClient node, Path file, RestoreOptions options, ProgressListener progress) {
+public final class RunningRestore implements RecoverySequence.Way {
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
     private static final long POLL_MILLIS = 500;
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final Duration UPLOAD_TIMEOUT = Duration.ofHours(2);
 
-    /**
-     * Asks the node what the restore would do. Changes nothing.
-     *
-     * @throws AgentException if the restore is impossible, or unsafe with these options
-     */
-    public RestorePlan plan(Duration timeout) throws IOException {
-        String response =
-                node.call("POST", RestoreRoute.PLAN + RestoreRoute.query(options), BackupFiles.facts(file), timeout);
-        RestorePlan plan = Json.read(response, RestorePlan.class);
-        require(plan);
-        return plan;
+    private final AdminClient node;
+    private final Path file;
+    private final BackupContinuation.@Nullable Source source;
+    private final RestoreOptions options;
+    private final UnaryOperator<Duration> timeouts;
+    private final ProgressListener progress;
+    private @Nullable RestorePlan plan;
+    private @Nullable Inventory current; // null from a node of release 0.4
+    private List<Inventory.Item> added = List.of();
+    private String continues = ""; // the history that the cluster's continuous backup is to replace
+    private long revision;
+
+    /** @param timeouts returns the timeout to use in place of a default */
+    public RunningRestore(
+            AdminClient node,
+            DecryptedFile backup,
+            RestoreOptions options,
+            UnaryOperator<Duration> timeouts,
+            ProgressListener progress) {
+        this.node = node;
+        this.file = backup.file();
+        this.source = backup.source();
+        this.options = options;
+        this.timeouts = timeouts;
+        this.progress = progress;
     }
 
-    /** Returns the sentences that describe the effects on authentication, users, roles and SQL databases. */
-    public List<String> changes(RestorePlan plan) throws IOException {
-        StoreContents current = plan.current();
-        return current == null
-                ? List.of("The node runs release 0.2 and cannot list the changes to users and SQL databases.")
-                : RestoreChanges.ofRunning(current, StoreContents.of(file));
+    @Override
+    public Inventory validate() throws IOException {
+        Duration timeout = timeouts.apply(POLL_TIMEOUT);
+        plan = Json.read(
+                node.call("POST", RestoreRoute.PLAN + RestoreRoute.query(options), BackupFiles.facts(file), timeout),
+                RestorePlan.class);
+        require(plan);
+        Inventory backup = Inventory.ofBackup(file);
+        current = RestoredPolicy.request(node, timeout);
+        if (current != null) {
+            ContinuousStatus own =
+                    source == null ? null : node.clusterStatus(timeout).continuousBackup();
+            // the etcd command gives a recreated cluster its former ID, but such a cluster has no timeline
+            if (source != null
+                    && own != null
+                    && own.target().equals(source.target())
+                    && (!plan().sameCluster() || own.timeline() == 0)) {
+                continues = source.result().history();
+            }
+            added = isOfOtherCluster() ? backup.missingIn(current, !continues.isEmpty()) : List.of();
+        }
+        return backup;
+    }
+
+    private boolean isOfOtherCluster() {
+        return !plan().sameCluster() || !continues.isEmpty();
+    }
+
+    @Override
+    public boolean keeps(Inventory.Item item) {
+        boolean ofNodes = item instanceof Inventory.Kind
+                || (item instanceof Inventory.Value value && !value.node().isEmpty());
+        return (!isOfOtherCluster() && (ofNodes || current == null))
+                || added.contains(item)
+                || (current != null
+                        && !(item instanceof Inventory.Kind)
+                        && current.items().contains(item));
+    }
+
+    @Override
+    public void apply() throws InterruptedException {
+        revision = upload(timeouts.apply(UPLOAD_TIMEOUT));
+    }
+
+    /** Returns the node's preview, after {@link #validate}. */
+    public RestorePlan plan() {
+        return Objects.requireNonNull(plan);
+    }
+
+    /** Returns the cluster's new revision, after {@link #apply}. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Returns the sentences that describe the effects on authentication, users, SQL databases, policy and settings. */
+    public List<String> changes() throws IOException {
+        StoreContents contents = plan().current();
+        if (contents == null) {
+            return List.of("The node runs release 0.2 and cannot list the changes to users and SQL databases.");
+        }
+        List<String> changes = new ArrayList<>(RestoreChanges.ofRunning(contents, StoreContents.of(file)));
+        RecoverySequence.describe(added).forEach(line -> changes.add("Added from the backup: " + line));
+        if (!continues.isEmpty()) {
+            changes.add(
+                    "The continuous backup continues in the same target, with the restored data as its latest state.");
+        }
+        return changes;
     }
 
     private void require(RestorePlan plan) {
@@ -95,9 +179,10 @@ public record RunningRestore(AdminClient node, Path file, RestoreOptions options
      * Uploads the backup and returns the cluster's new revision. The node responds only after the restore has finished,
      * so this method polls the admin API for progress meanwhile.
      */
-    public long upload(Duration timeout) throws InterruptedException {
+    private long upload(Duration timeout) throws InterruptedException {
         AtomicLong sent = new AtomicLong();
-        String path = RestoreRoute.PATH + RestoreRoute.query(options);
+        String path = RestoreRoute.PATH + RestoreRoute.query(options) + "&continues="
+                + URLEncoder.encode(continues, StandardCharsets.UTF_8);
         CompletableFuture<String> response =
                 CompletableFuture.supplyAsync(() -> node.upload("POST", path, new FileUpload(file, sent), timeout));
         while (true) {

@@ -1,11 +1,15 @@
 package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.admin.routes.RestoreRoute;
+import io.quorlite.agent.cluster.settings.Inventory;
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.BackupInputs;
 import io.quorlite.agent.data.backup.continuous.UploadState;
+import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.Peers;
+import io.quorlite.agent.node.lifecycle.RestoreDestination;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
@@ -14,29 +18,39 @@ import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.backup.RestoreRevision;
+import io.quorlite.internal.storage.directory.RestoreRevision;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.system.RecordKind;
 import io.quorlite.replication.Member;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A restore that makes a stopped or fresh node the only member of a new cluster. The node's old data may be unreadable,
  * which is often the reason for the restore. Not thread-safe.
  */
-public final class StoppedRestore {
+public final class StoppedRestore implements RecoverySequence.Way {
     private static final int CONNECT_MILLIS = 3_000;
 
     private final DecryptedFile backup;
     private final String source;
-    private final long bump;
+    private final Choices choices;
+    private final RestoreDestination destination;
+    private final NodeSettings node;
+    private final Inventory inventory;
+    private final CaChoice ca;
+    private final BackupContinuation continuation;
+    private final CarriedSettings settings;
     private final BackupFacts facts;
     private final StoreContents contents;
     private final List<Member> others;
@@ -45,21 +59,35 @@ public final class StoppedRestore {
     private final long oldRevision;
 
     private final StoreContents oldContents;
+    private @Nullable Backup restored;
+    private @Nullable Path oldData;
+
+    /**
+     * The operator's options.
+     *
+     * @param bump the value of {@code --bump-revision}, or 0 for the default
+     * @param trial whether the new cluster must stay out of the old cluster's backup locations
+     * @param othersRunning whether other members of the node's old cluster may still run
+     */
+    public record Choices(long bump, boolean newCa, boolean trial, boolean othersRunning) {}
 
     /**
      * Reads the backup's metadata and the node's old data. Changes nothing.
      *
      * @param source the backup as the user named it, for errors
-     * @param bump the value of {@code --bump-revision}, or 0 for the default
      * @throws AgentException if the backup is corrupt, or its keys do not fit in the node's heap
      */
-    public StoppedRestore(DataFolder folder, DecryptedFile backup, String source, long bump) throws IOException {
+    public StoppedRestore(RestoreDestination destination, DecryptedFile backup, String source, Choices choices)
+            throws IOException {
+        DataFolder folder = destination.folder();
+        this.destination = destination;
         this.backup = backup;
         this.source = source;
-        this.bump = bump;
+        this.choices = choices;
         try {
             facts = BackupFiles.facts(backup.file());
             contents = StoreContents.of(backup.file());
+            inventory = Inventory.ofBackup(backup.file());
         } catch (DamagedBackupException e) {
             throw BackupInputs.corrupt(source, e);
         } catch (StorageException e) {
@@ -75,6 +103,13 @@ public final class StoppedRestore {
                 folder,
                 old -> StoreContents.of(Objects.requireNonNullElse(old.records(), List.of())),
                 StoreContents.of(List.of()));
+        node = destination.settings(destination.configuration());
+        ca = CaChoice.of(backup.clusterCa(), choices.newCa, node, source);
+        Configuration inEffect = SharedSettings.lastKnown(folder).applyTo(destination.configuration());
+        List<SystemRecord> records =
+                readOld(folder, old -> Objects.requireNonNullElse(old.records(), List.of()), List.of());
+        continuation = BackupContinuation.of(backup, inEffect, node, UploadState.historyIn(records), !choices.trial);
+        settings = new CarriedSettings(destination, inEffect, inventory, continuation, backup.source(), choices.trial);
     }
 
     private interface Reader<T> {
@@ -122,14 +157,55 @@ public final class StoppedRestore {
                 2,
                 Math.max(
                         others.size(),
-                        backup.source() == null ? 0 : backup.source().result().nodes() - 1));
+                        (backup.source() == null
+                                        ? inventory.nodes()
+                                        : backup.source().result().nodes())
+                                - 1));
     }
 
-    /** Decides how the new cluster continues a continuous backup. */
-    public BackupContinuation continuation(DataFolder folder, NodeSettings node, boolean wanted) throws IOException {
-        List<SystemRecord> records =
-                readOld(folder, old -> Objects.requireNonNullElse(old.records(), List.of()), List.of());
-        return BackupContinuation.of(backup, folder, node, UploadState.historyIn(records), wanted);
+    public BackupContinuation continuation() {
+        return continuation;
+    }
+
+    public CaChoice ca() {
+        return ca;
+    }
+
+    public CarriedSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public Inventory validate() {
+        var unused = firstRevision();
+        if (!choices.othersRunning) {
+            requireOthersStopped();
+        }
+        return inventory;
+    }
+
+    @Override
+    public boolean keeps(Inventory.Item item) {
+        return item instanceof Inventory.Policy
+                || (item instanceof Inventory.Kind all
+                        && all.kind().carry() == RecordKind.Carry.WITH_CA
+                        && ca.keepsCa())
+                || (item instanceof Inventory.Value value && settings.keeps(value));
+    }
+
+    @Override
+    public void apply() throws IOException {
+        oldData = destination.make(this::build, settings.added());
+    }
+
+    /** Returns the metadata of the backup that {@link #apply} has restored. */
+    public Backup restored() {
+        return Objects.requireNonNull(restored);
+    }
+
+    /** Returns the place to which {@link #apply} has moved the node's old data, or null if there was none. */
+    public @Nullable Path oldData() {
+        return oldData;
     }
 
     /** Returns the sentences that describe the effects on authentication, users, roles and SQL databases. */
@@ -144,7 +220,7 @@ public final class StoppedRestore {
      */
     public long firstRevision() {
         try {
-            return new RestoreRevision(Instant.now(), bump)
+            return new RestoreRevision(Instant.now(), choices.bump)
                     .ofNewCluster(facts.revision(), Instant.ofEpochSecond(facts.createdSeconds()), oldRevision);
         } catch (IllegalArgumentException e) {
             throw RestoreRoute.invalidBump(e);
@@ -155,7 +231,7 @@ public final class StoppedRestore {
      * Refuses to restore a stopped node if another member of its old cluster is running, because the old and the new
      * cluster would then both accept writes.
      */
-    public void requireOthersStopped() {
+    private void requireOthersStopped() {
         for (Member other : others) {
             if (Peers.acceptsConnections(other.peerAddress(), CONNECT_MILLIS)) {
                 throw new AgentException(
@@ -170,14 +246,13 @@ public final class StoppedRestore {
     }
 
     /**
-     * Builds the new data directory that {@code settings} names, and returns the backup's metadata. Closes the backup,
+     * Builds the new data directory that {@code member} names. Closes the backup,
      * because its decrypted copy may be inside the directory that is about to be moved aside.
      */
-    public Backup build(NodeSettings settings, CaChoice ca) throws IOException {
+    private void build(DatastoreConfig member) throws IOException {
         try (backup) {
-            Backup restored = Datastore.restore(backup.file(), settings.firstMember(), oldRevision, bump);
-            ca.stage(new DataFolder(settings.dataDirectory()));
-            return restored;
+            restored = Datastore.restore(backup.file(), member, oldRevision, choices.bump);
+            ca.stage(new DataFolder(node.dataDirectory()));
         } catch (DamagedBackupException e) {
             throw BackupInputs.corrupt(source, e);
         }

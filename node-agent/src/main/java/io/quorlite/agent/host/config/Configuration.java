@@ -97,6 +97,11 @@ public final class Configuration {
         return settings.getOrDefault(key, new Setting(key.defaultValue(), "default"));
     }
 
+    /** Returns whether an option, a variable, a file or the cluster gives the setting a value, even the default one. */
+    public boolean isSet(SettingKey key) {
+        return !get(key).origin().equals("default");
+    }
+
     public String text(SettingKey key) {
         return get(key).text();
     }

@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * node.log, node.log.1     the current and previous log of a background node
  * removed                  why this node is no longer a member
  * peers                    the other members, for the next start
- * backup-settings          the cluster's settings of the continuous backup, for commands
+ * backup-settings          the cluster's settings, for commands
+ * memory                   the heap and memory profile of the last start
+ * restoring                marks a founder's unfinished restore
  * upgrade/                 the progress of an upgrade, and the data for a rollback
  * etcd-command             marks a node that runs as the etcd command
  * etcd-flags               the flags of that command that a return to etcd needs
@@ -154,9 +156,14 @@ public record DataFolder(Path root) {
         return root.resolve(Configuration.FILE);
     }
 
-    /** Returns the node's copy of the cluster's settings of the continuous backup. */
+    /** Returns the node's copy of the cluster's settings. */
     public Path backupSettings() {
         return root.resolve("backup-settings");
+    }
+
+    /** Returns the file with the memory variables of the node's last start. */
+    public Path memory() {
+        return root.resolve("memory");
     }
 
     public Path pki() {

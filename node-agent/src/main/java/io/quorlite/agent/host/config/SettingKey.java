@@ -1,6 +1,7 @@
 package io.quorlite.agent.host.config;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -149,6 +150,11 @@ public enum SettingKey {
             "",
             "",
             "the ID of a history in the target that this cluster replaces with a new timeline; restore sets it"),
+    BACKUP_CONTINUOUS_BOOTSTRAP(
+            "backup.continuous.bootstrap",
+            "",
+            "restore",
+            "the data with which this node founds a cluster if the target has a backup: restore, a timeline's number, or empty"),
     BACKUP_S3_ENDPOINT(
             "backup.s3.endpoint",
             "",
@@ -222,6 +228,26 @@ public enum SettingKey {
         FIXED
     }
 
+    /** The nodes to which a value applies. */
+    public enum Scope {
+        /** The value applies only to the node that has it. */
+        NODE,
+        /** The value applies to the node that has it, and is the default of the nodes that have none. */
+        SHARED,
+        /** A change on any node applies to all nodes. */
+        CLUSTER
+    }
+
+    /** The treatment of a setting by a recovery. */
+    public enum Carry {
+        /** The new cluster gets the value. */
+        CARRIED,
+        /** The value describes an old host, so the recovery only lists it. */
+        LISTED,
+        /** The recovery determines a new value. */
+        REPLACED
+    }
+
     private final String path;
     private final String option;
     private final String valueLabel;
@@ -281,6 +307,84 @@ public enum SettingKey {
             case COMPACTION_MODE, COMPACTION_RETENTION, TLS_SAN, LOG_LEVEL, LOG_FORMAT -> Change.LIVE;
             default -> path.startsWith("backup.") ? Change.LIVE : Change.RESTART;
         };
+    }
+
+    public Scope scope() {
+        return declaration().scope;
+    }
+
+    public Carry carry() {
+        return declaration().carry;
+    }
+
+    private record Declaration(Scope scope, Carry carry) {}
+
+    /** The switch has no default, so a setting without a declaration does not compile. */
+    private Declaration declaration() {
+        return switch (this) {
+            case API_VERSION, NAME, DATA_DIR, TLS_MODE, BACKUP_CONTINUOUS_BOOTSTRAP ->
+                new Declaration(Scope.NODE, Carry.REPLACED);
+            case LISTEN_CLIENT,
+                    LISTEN_PEER,
+                    LISTEN_ADMIN,
+                    LISTEN_METRICS,
+                    LISTEN_SQL,
+                    ADVERTISE_HOST,
+                    TLS_SAN,
+                    FAILURE_DOMAIN,
+                    ROLE,
+                    BACKUP_SCHEDULE,
+                    AUTH_TOKEN,
+                    LOG_LEVEL,
+                    LOG_FORMAT,
+                    TRACING_ENDPOINT,
+                    TRACING_SAMPLES -> new Declaration(Scope.NODE, Carry.LISTED);
+            case CORS,
+                    ELECTION_TIMEOUT,
+                    SNAPSHOT_ENTRIES,
+                    LOG_TAIL_ENTRIES,
+                    WATCH_PROGRESS_INTERVAL,
+                    QUOTA,
+                    SQL_QUOTA,
+                    SQL_STATEMENT_TIMEOUT,
+                    MAX_REQUEST_BYTES,
+                    MAX_TXN_OPS,
+                    USAGE_COUNTERS,
+                    SLOW_REQUEST_THRESHOLD,
+                    CERTIFICATE_LIFETIME -> new Declaration(Scope.NODE, Carry.CARRIED);
+            case BACKUP_EVERY,
+                    BACKUP_KEEP,
+                    BACKUP_DIRECTORY,
+                    BACKUP_COMPRESS,
+                    BACKUP_PASSPHRASE_FILE,
+                    BACKUP_S3_CA_FILE,
+                    BACKUP_S3_PROXY,
+                    BACKUP_S3_CREDENTIALS_FILE,
+                    BACKUP_S3_PROFILE -> new Declaration(Scope.SHARED, Carry.CARRIED);
+            case VOTERS,
+                    STANDBYS,
+                    COMPACTION_MODE,
+                    COMPACTION_RETENTION,
+                    BACKUP_INCLUDE_CA,
+                    BACKUP_CONTINUOUS_TARGET,
+                    BACKUP_CONTINUOUS_INTERVAL,
+                    BACKUP_CONTINUOUS_RETENTION,
+                    BACKUP_CONTINUOUS_DRILL,
+                    BACKUP_S3_ENDPOINT,
+                    BACKUP_S3_REGION,
+                    BACKUP_S3_PATH_STYLE -> new Declaration(Scope.CLUSTER, Carry.CARRIED);
+            case BACKUP_CONTINUOUS_CONTINUES -> new Declaration(Scope.CLUSTER, Carry.REPLACED);
+        };
+    }
+
+    /**
+     * Returns the settings, including this one, that must come from one source. One node's retention of 8 hours would
+     * mean 8 revisions in another node's compaction mode.
+     */
+    public List<SettingKey> group() {
+        return this == COMPACTION_MODE || this == COMPACTION_RETENTION
+                ? List.of(COMPACTION_MODE, COMPACTION_RETENTION)
+                : List.of(this);
     }
 
     /** Returns the label of the option's value in the help, such as {@code SIZE}. */

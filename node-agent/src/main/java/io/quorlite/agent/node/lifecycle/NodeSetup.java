@@ -231,8 +231,11 @@ public final class NodeSetup {
 
     /** Returns the validated settings with which the node would start. */
     public NodeSettings node() {
-        Configuration configuration = Configuration.load(settings, Map.of(), folder.config());
-        return NodeSettings.of(configuration, folder.root(), "", "quorlite-cluster");
+        return NodeSettings.of(configuration(), folder.root(), "", "quorlite-cluster");
+    }
+
+    Configuration configuration() {
+        return Configuration.load(settings, Map.of(), folder.config());
     }
 
     /** Returns the addresses that {@code node} listens on, each with the option that sets it. */

@@ -23,11 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Builds a node's data directory from a backup. If a node already exists, the new data is built in a staging directory,
  * which replaces the data directory only when complete. The old data is moved aside, not deleted.
  */
-public final class RestoredFolder {
-    /** A callback that restores the backup into the data directory that {@code settings} names. */
-    public interface Data {
-        void make(NodeSettings settings) throws IOException;
-    }
+public final class RestoredFolder implements RestoreDestination {
 
     private final DataFolder folder;
     private final DataFolder staging;
@@ -75,6 +71,7 @@ public final class RestoredFolder {
         }
     }
 
+    @Override
     public DataFolder folder() {
         return folder;
     }
@@ -83,23 +80,19 @@ public final class RestoredFolder {
         return !staging.equals(folder);
     }
 
-    public NodeSettings settings() {
-        if (setup != null) {
-            return setup.node();
-        }
-        Configuration configuration = Configuration.load(Map.of(), Map.of(), folder.config());
+    @Override
+    public Configuration configuration() {
+        return setup != null ? setup.configuration() : Configuration.load(Map.of(), Map.of(), folder.config());
+    }
+
+    @Override
+    public NodeSettings settings(Configuration configuration) {
         return NodeSettings.of(configuration, staging.root(), "", "quorlite-cluster");
     }
 
-    /**
-     * Builds the restored data directory and, if a node already exists, replaces that node's directory with it. On
-     * failure the previous data is kept.
-     *
-     * @param added settings to add to the node's configuration
-     * @return the old data's new location, or null if there was no old data
-     */
+    @Override
     public @Nullable Path make(Data data, Map<SettingKey, String> added) throws IOException {
-        NodeSettings settings = settings();
+        NodeSettings settings = settings(configuration());
         if (replacesData()) {
             delete(staging.root(), List.of()); // delete files that an interrupted restore left in the staging directory
         }
@@ -109,14 +102,18 @@ public final class RestoredFolder {
         try {
             Files.createDirectories(staging.root());
             Files.setPosixFilePermissions(staging.root(), PosixFilePermissions.fromString("rwxr-x---"));
-            data.make(settings);
+            data.make(settings.firstMember());
             if (setup == null) {
                 copySettings();
-            } else {
-                setup.write();
             }
             if (!added.isEmpty()) {
                 ConfigFiles.set(staging.config(), added);
+            }
+            // the main file comes last, because it marks the directory as complete
+            if (setup == null) {
+                Files.copy(folder.config(), staging.config());
+            } else {
+                setup.write();
             }
             if (replacesData()) {
                 copyOwnership();
@@ -143,7 +140,9 @@ public final class RestoredFolder {
                 Files.copy(file, staging.root().resolve("config.d").resolve(String.valueOf(file.getFileName())));
             }
         }
-        Files.copy(folder.config(), staging.config());
+        if (Files.exists(folder.memory())) {
+            Files.copy(folder.memory(), staging.memory());
+        }
     }
 
     /**

@@ -23,6 +23,9 @@ public interface ProgressListener {
         inProgress(phase, label, bytes, totalBytes);
     }
 
+    /** Reports a sentence that is no step. Machine-readable output omits it. */
+    default void say(String text) {}
+
     /** Withdraws the report of a step in progress, without completing the step. */
     default void endLine() {}
 }

@@ -4,9 +4,12 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.support.Futures;
+import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +86,15 @@ public final class DatastoreWaits {
                             "To find the cause: node-agent status");
                 default -> e;
             };
+        }
+    }
+
+    /** Commits any number of changes unconditionally, in as many transactions as they need. */
+    public static void commitAll(SystemRecords records, List<SystemTxn.Change> changes, String what)
+            throws IOException {
+        for (int from = 0; from < changes.size(); from += SystemTxn.CHANGES_MAX) {
+            List<SystemTxn.Change> some = changes.subList(from, Math.min(changes.size(), from + SystemTxn.CHANGES_MAX));
+            awaitOrThrowIo(records.commit(new SystemTxn(List.of(), some)), what);
         }
     }
 

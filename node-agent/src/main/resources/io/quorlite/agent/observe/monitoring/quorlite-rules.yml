@@ -100,6 +100,14 @@ groups:
           summary: 'A node of cluster {{ $labels.cluster }} is not ready for the continuous backup.'
           description: 'Find the node and the cause: node-agent status. If its passphrase file has changed, keep the old passphrase.'
 
+      - alert: QuorliteContinuousBackupForked
+        expr: max by (job, cluster) (quorlite_continuous_backup_forked) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Another cluster has written to the continuous backup of cluster {{ $labels.cluster }}.'
+          description: 'A restore now needs --timeline. See the remedy: node-agent status.'
+
       - alert: QuorliteContinuousBackupUnproven
         expr: |
           max by (job, cluster) (quorlite_continuous_backup_drill_failing) == 1

@@ -539,7 +539,7 @@ class ClusterSummaryTest {
 
     private static List<String> drillWarnings(ClusterStatus cluster, String earliest, Drill drill) {
         ContinuousStatus backup = new ContinuousStatus(
-                "/backups", "n1", earliest, earliest, cluster.revision(), 0, null, 1, Map.of(), List.of(), drill);
+                "/backups", "n1", earliest, earliest, cluster.revision(), 0, null, 1, Map.of(), List.of(), drill, null);
         return BackupWarnings.withContinuous(cluster, backup, NOW).warnings().stream()
                 .filter(warning -> warning.code().equals("W-CONTINUOUS-DRILL"))
                 .map(ClusterStatus.Warning::text)
@@ -561,6 +561,7 @@ class ClusterSummaryTest {
                                 1,
                                 Map.of(),
                                 List.of(),
+                                null,
                                 null),
                         Instant.EPOCH)
                 .warnings()

@@ -77,8 +77,7 @@ class RestoreCommandTest {
         Files.createDirectory(folder.resolve("node.restoring")); // left by an interrupted attempt
         String identity = Files.readString(node.root().resolve("identity"));
 
-        Path aside = RestoredFolder.of(node, Map.of())
-                .make(settings -> Datastore.restore(backup, settings.firstMember()), Map.of());
+        Path aside = RestoredFolder.of(node, Map.of()).make(member -> Datastore.restore(backup, member), Map.of());
 
         assertThat(Objects.requireNonNull(aside).resolve("identity")).hasContent(identity);
         assertThat(node.config()).hasContent("name: n1");
@@ -175,8 +174,7 @@ class RestoreCommandTest {
         Files.writeString(node.config(), "name: n1\n");
         String identity = Files.readString(disk.resolve("identity"));
 
-        Path aside = RestoredFolder.of(node, Map.of())
-                .make(settings -> Datastore.restore(backup, settings.firstMember()), Map.of());
+        Path aside = RestoredFolder.of(node, Map.of()).make(member -> Datastore.restore(backup, member), Map.of());
 
         assertThat(node.root()).isSymbolicLink();
         assertThat(aside).hasParentRaw(node.root());

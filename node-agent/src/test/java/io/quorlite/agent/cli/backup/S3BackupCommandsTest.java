@@ -75,7 +75,8 @@ class S3BackupCommandsTest {
                         null,
                         server.credentialsFile(),
                         null,
-                        Map.of("HOME", folder.toString())));
+                        Map.of("HOME", folder.toString()),
+                        null));
     }
 
     @Test

@@ -54,7 +54,8 @@ class S3PermissionsTest {
                         null,
                         credentials,
                         null,
-                        Map.of("HOME", folder.toString())));
+                        Map.of("HOME", folder.toString()),
+                        null));
     }
 
     private int run(RestrictedLocation as, String... arguments) {

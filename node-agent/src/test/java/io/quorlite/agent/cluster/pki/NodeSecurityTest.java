@@ -284,7 +284,7 @@ class NodeSecurityTest {
     @Test
     void initLiftsRevocationOfFirstMember() throws Exception {
         new Revocations(records, now).revokeMember(SELF.memberId(), "taken over");
-        directory.setAside();
+        directory.setAside(LeafIdentity.hex(TestPki.CLUSTER));
 
         NodeSecurity again = NodeSecurity.open(directory, now);
         again.initialise(records, null, SELF, settings);

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,15 +43,16 @@ class BackupSchedulerTest {
     void reportsFailureUntilNextSuccessfulBackup() throws Exception {
         Path backups = folder.resolve("backups");
         Path unmounted = folder.resolve("share/backups");
+        AtomicReference<BackupSettings> settings = new AtomicReference<>(settings(Map.of()));
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
-                BackupScheduler keeper = BackupScheduler.start(
-                        store, "n1", folder.resolve("data/staging"), settings(Map.of()), () -> CA)) {
+                BackupScheduler keeper =
+                        BackupScheduler.start(store, "n1", folder.resolve("data/staging"), settings::get, () -> CA)) {
             BackupStatus first = await(store, status -> status.lastSuccess() != null);
             assertThat(first.node()).isEqualTo("n1");
             assertThat(first.file()).startsWith(backups + "/scheduled-");
             assertThat(first.sizeBytes()).isEqualTo(Files.size(Path.of(String.valueOf(first.file()))));
 
-            keeper.settings(settings(Map.of(SettingKey.BACKUP_DIRECTORY, unmounted.toString())));
+            settings.set(settings(Map.of(SettingKey.BACKUP_DIRECTORY, unmounted.toString())));
             BackupStatus failed = await(store, status -> status.failure() != null);
             assertThat(failed.failure())
                     .isEqualTo("on n1: the backup directory " + unmounted + " does not exist; mount or create it");
@@ -60,7 +62,7 @@ class BackupSchedulerTest {
                     .exists();
 
             Path passphrase = Files.writeString(folder.resolve("passphrase"), "correct horse battery staple\n");
-            keeper.settings(settings(Map.of(
+            settings.set(settings(Map.of(
                     SettingKey.BACKUP_PASSPHRASE_FILE, passphrase.toString(), SettingKey.BACKUP_INCLUDE_CA, "true")));
             BackupStatus again = await(store, status -> status.failure() == null);
             assertThat(again.file()).endsWith(".db.enc");

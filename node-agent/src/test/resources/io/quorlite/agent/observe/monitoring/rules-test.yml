@@ -26,6 +26,7 @@ tests:
       - {series: 'quorlite_continuous_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
       - {series: 'quorlite_continuous_backup_pending_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '12x180'}
       - {series: 'quorlite_continuous_backup_unready_nodes{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
+      - {series: 'quorlite_continuous_backup_forked{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
       - {series: 'quorlite_continuous_backup_drill_interval_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
       - {series: 'quorlite_continuous_backup_proven_timestamp_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
       - {series: 'quorlite_continuous_backup_revision{job="etcd-c", cluster="c", instance="n1"}', values: '90+100x180'}
@@ -84,6 +85,7 @@ tests:
       - {series: 'quorlite_continuous_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
       - {series: 'quorlite_continuous_backup_pending_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
       - {series: 'quorlite_continuous_backup_unready_nodes{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
+      - {series: 'quorlite_continuous_backup_forked{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
       - {series: 'quorlite_continuous_backup_drill_interval_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '600x180'}
       - {series: 'quorlite_continuous_backup_proven_timestamp_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '60x180'}
       - {series: 'quorlite_continuous_backup_revision{job="etcd-c", cluster="c", instance="n1"}', values: '90x180'}
@@ -113,6 +115,7 @@ tests:
           - {labels: '{alertname="QuorliteContinuousBackupFails"}', value: 1}
           - {labels: '{alertname="QuorliteContinuousBackupLags"}', value: 1}
           - {labels: '{alertname="QuorliteContinuousBackupNodeUnready"}', value: 1}
+          - {labels: '{alertname="QuorliteContinuousBackupForked"}', value: 1}
           - {labels: '{alertname="QuorliteContinuousBackupUnproven"}', value: 1}
           - {labels: '{alertname="QuorliteCertificateEndsSoon"}', value: 1}
           - {labels: '{alertname="QuorliteAuthorityEndsSoon"}', value: 1}

@@ -56,6 +56,12 @@ final class BackupKey {
         }
     }
 
+    /** Returns {@link Passphrase#peculiarity} as the continuation of a message that has no final period. */
+    synchronized String peculiarity() {
+        String sentence = passphrase == null ? "" : passphrase.peculiarity();
+        return sentence.isEmpty() ? "" : ". " + sentence.substring(0, sentence.length() - 1);
+    }
+
     static Passphrase read(Path file) throws IOException {
         try {
             return Passphrase.in(file);

@@ -39,6 +39,9 @@ record BackupTimeline(BackupTarget target, int number) {
     /** The folder with the cluster's later CAs, each named after a log index. */
     static final String LATER_CAS = "cluster-ca-since/";
 
+    /** The folder of small objects that each name an older timeline whose cluster still ran after this one began. */
+    private static final String OUTLIVED_BY = "outlived-by/";
+
     /** The object in which release 0.3 keeps the name of the newest segment. */
     private static final String HEAD_OF_RELEASE_03 = "head";
 
@@ -220,6 +223,42 @@ record BackupTimeline(BackupTarget target, int number) {
             }
         }
         return breaks;
+    }
+
+    /** Records that the entry {@code index} is a change that was committed at some time within its clock break. */
+    void putUntimed(long index) throws IOException {
+        putNamed(indexed(CLOCKS, index));
+    }
+
+    /** Returns the indexes that {@link #putUntimed} has recorded. */
+    List<Long> untimed() throws IOException {
+        return names(CLOCKS, 0).stream()
+                .filter(name -> !name.contains("-"))
+                .map(BackupTimeline::indexOf)
+                .toList();
+    }
+
+    void putOutlivedBy(int older) throws IOException {
+        putNamed(indexed(OUTLIVED_BY, older));
+    }
+
+    /** Returns the numbers of the older timelines whose clusters still had a quorum after this timeline began. */
+    List<Integer> outlivedBy() throws IOException {
+        return names(OUTLIVED_BY, 0).stream().map(name -> (int) indexOf(name)).toList();
+    }
+
+    /** Returns whether a cluster has begun this timeline, and nobody has deleted it. */
+    boolean exists() throws IOException {
+        return target.find(key(TargetMarker.NAME)).isPresent() || !bases().isEmpty();
+    }
+
+    /** Deletes the objects besides base backups, segments and clock breaks. The marker goes last. */
+    void deleteRest() throws IOException {
+        for (String folder : List.of(HEADS, LATER_CAS, OUTLIVED_BY)) {
+            delete(names(folder, 0));
+        }
+        delete(List.of(CA, HEAD_OF_RELEASE_03));
+        delete(List.of(TargetMarker.NAME));
     }
 
     void put(ClockBreak one) throws IOException {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +32,6 @@ public record ContinuousSettings(
         boolean includeCa,
         @Nullable Duration drill,
         String continues) {
-    /** The configuration keys that only the continuous backup uses. */
-    public static final List<SettingKey> KEYS = List.of(
-            SettingKey.BACKUP_CONTINUOUS_TARGET,
-            SettingKey.BACKUP_CONTINUOUS_INTERVAL,
-            SettingKey.BACKUP_CONTINUOUS_RETENTION,
-            SettingKey.BACKUP_CONTINUOUS_DRILL,
-            SettingKey.BACKUP_CONTINUOUS_CONTINUES);
 
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
@@ -59,6 +53,7 @@ public record ContinuousSettings(
                 ? duration(
                         config, SettingKey.BACKUP_CONTINUOUS_DRILL, RETENTION_MIN, RETENTION_MAX, "off, or 1m to 366d")
                 : null;
+        var unused = bootstrapTimeline(config);
         String setting = config.text(SettingKey.BACKUP_CONTINUOUS_TARGET, () -> "");
         if (setting.isEmpty()) {
             return null;
@@ -81,6 +76,21 @@ public record ContinuousSettings(
                 BackupSettings.isTrue(config, SettingKey.BACKUP_INCLUDE_CA),
                 drill,
                 config.text(SettingKey.BACKUP_CONTINUOUS_CONTINUES).strip());
+    }
+
+    /** Returns the timeline that a founder restores: 0 for the latest state, or empty to start without data. */
+    public static OptionalInt bootstrapTimeline(Configuration config) {
+        String text = config.text(SettingKey.BACKUP_CONTINUOUS_BOOTSTRAP, () -> "restore")
+                .strip()
+                .toLowerCase(Locale.ROOT);
+        if (!text.matches("restore|empty|[1-9]\\d{0,5}")) {
+            throw config.invalid(
+                    SettingKey.BACKUP_CONTINUOUS_BOOTSTRAP,
+                    "must be restore, empty or the number of a timeline, not '" + text + "'");
+        }
+        return text.equals("empty")
+                ? OptionalInt.empty()
+                : OptionalInt.of(text.equals("restore") ? 0 : Integer.parseInt(text));
     }
 
     /** Returns whether a value of {@code backup.continuous.drill} turns drills off. */

@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.backup.continuous;
 
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.continuous.UploadState.Holder;
 import io.quorlite.agent.data.backup.continuous.UploadState.Progress;
 import io.quorlite.agent.data.backup.continuous.UploadState.Task;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings the cluster's settings that differ from their defaults; null from release 0.3, as is {@code nodeProblems}
  * @param nodeProblems the nodes that could not upload, or whose passphrase file or clock is wrong
  * @param drill null if drills are off and none was run by hand
+ * @param fork why a restore cannot choose between this cluster's timeline and another one; null if it can
  */
 public record ContinuousStatus(
         String target,
@@ -41,7 +43,8 @@ public record ContinuousStatus(
         int timeline,
         @Nullable Map<String, String> settings,
         @Nullable List<NodeProblem> nodeProblems,
-        @Nullable Drill drill) {
+        @Nullable Drill drill,
+        @Nullable String fork) {
 
     /** A node's name, and the problem that the node has found. */
     public record NodeProblem(String node, String problem) {}
@@ -92,7 +95,8 @@ public record ContinuousStatus(
                         .toList(),
                 drill(
                         DrillState.of(records.get(DrillState.RECORD), holder.target()),
-                        settings.text(SettingKey.BACKUP_CONTINUOUS_DRILL)));
+                        settings.text(SettingKey.BACKUP_CONTINUOUS_DRILL)),
+                ForkWatch.problem(records, progress));
     }
 
     private static @Nullable Drill drill(DrillState state, String interval) {

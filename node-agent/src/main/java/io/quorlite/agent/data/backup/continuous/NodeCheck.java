@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,8 +119,7 @@ final class NodeCheck {
         List<String> members = context.store().members().stream()
                 .map(member -> UploadLoop.hex(member.id()))
                 .toList();
-        Stream.of(RECORDS, SharedSettings.SEEN_RECORDS)
-                .flatMap(prefix -> records.list(prefix).stream())
+        records.list(RECORDS).stream()
                 .map(SystemRecord::name)
                 .filter(name -> members.stream().noneMatch(name::endsWith))
                 .findFirst()

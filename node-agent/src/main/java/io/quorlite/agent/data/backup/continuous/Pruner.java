@@ -19,7 +19,8 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the expired objects of the cluster's timeline, and merges its older segments. Never touches another timeline. One call at a time. */
+/** Deletes the expired objects of the cluster's timeline, and merges its older segments. Deletes the
+ * older timelines after they have expired. One call at a time. */
 final class Pruner {
     private static final Logger log = LoggerFactory.getLogger(Pruner.class);
 
@@ -69,6 +70,9 @@ final class Pruner {
                 .filter(base -> base.lastIndex() <= expiredIndex)
                 .reduce(all.get(0), (older, newer) -> newer);
         deleteBefore(timeline, all, first.lastIndex());
+        if (expiredIndex > 0 && timeline.number() > 1) {
+            deleteOlderTimelines(timeline);
+        }
         Instant abandoned = Instant.now().minus(UPLOAD_AGE_MAX);
         timeline.target().discardUnfinished(timeline.key(ChainLink.BASES), abandoned);
         timeline.target().discardUnfinished(timeline.key(ChainLink.SEGMENTS), abandoned);
@@ -78,6 +82,20 @@ final class Pruner {
                 own,
                 changed -> changed.asListed(first, last, progress.uploadedIndex())
                         .withUpkeep(changed.knownUpkeep().mergedTo(mergedIndex)));
+    }
+
+    /** Deletes the timelines before {@code own}, which covers the whole retention, unless one may be the real one. */
+    private static void deleteOlderTimelines(BackupTimeline own) throws IOException {
+        List<Branch> all = Branch.allIn(own.target());
+        Branch newest = all.isEmpty() ? null : all.get(all.size() - 1);
+        if (newest == null || newest.number() != own.number() || newest.last() == null || newest.rivalry(all) != null) {
+            return;
+        }
+        for (Branch older : all.subList(0, all.size() - 1)) {
+            deleteBefore(older.timeline(), older.bases(), Long.MAX_VALUE);
+            older.timeline().deleteRest();
+            log.info("deleted timeline {} of the continuous backup, because it has expired", older.number());
+        }
     }
 
     /** Deletes the objects that the base backup at {@code index} supersedes: base backups first, so that an interruption leaves no chain with a gap. */

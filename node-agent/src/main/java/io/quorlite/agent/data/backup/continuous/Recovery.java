@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.backup.continuous;
 
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.format.Envelope;
 import io.quorlite.agent.data.backup.format.NotEncryptedException;
 import io.quorlite.agent.data.backup.format.PassphraseRequiredException;
@@ -71,22 +72,13 @@ public final class Recovery {
 
     private static final int KEY_CHECKS_MAX = 3;
 
-    /**
-     * A timeline, its base backups, and {@code last}: the base backup or segment that contains the timeline's newest
-     * log entry. {@code last} is null if the timeline has no base backup.
-     */
-    private record Listed(
-            BackupTimeline timeline,
-            List<ChainLink> bases,
-            @Nullable ChainLink last) {}
-
     private final BackupTarget target;
     private final Envelope envelope;
     private final Listener listener;
     private final Options options;
-    private final List<Listed> timelines = new ArrayList<>(); // oldest first
+    private final List<Branch> timelines = new ArrayList<>(); // oldest first
     private final long lastRevision;
-    private Listed chosen;
+    private Branch chosen;
 
     public Recovery(BackupTarget target, @Nullable Passphrase passphrase, Listener listener) throws IOException {
         this(target, passphrase, listener, Options.of(0, false));
@@ -106,18 +98,11 @@ public final class Recovery {
         this.listener = listener;
         this.options = options;
         long revision = 0;
-        for (BackupTimeline timeline : BackupTimeline.allIn(target)) {
-            List<ChainLink> bases = timeline.bases();
-            ChainLink last = bases.isEmpty()
-                    ? null
-                    : timeline.chainsFrom(bases, bases.get(bases.size() - 1), Long.MAX_VALUE)
-                            .last();
+        for (Branch branch : Branch.allIn(target)) {
+            ChainLink last = branch.last();
             revision = Math.max(revision, last == null ? 0 : last.revision());
-            boolean wanted = options.timeline == 0 || options.timeline == timeline.number();
-            if (wanted
-                    && (last != null
-                            || target.find(timeline.key(TargetMarker.NAME)).isPresent())) {
-                timelines.add(new Listed(timeline, bases, last));
+            if (options.timeline == 0 || options.timeline == branch.number()) {
+                timelines.add(branch);
             }
         }
         if (timelines.isEmpty()) {
@@ -132,17 +117,17 @@ public final class Recovery {
                 restorable().isEmpty() ? chosen : restorable().get(restorable().size() - 1));
     }
 
-    private List<Listed> restorable() {
-        return timelines.stream().filter(listed -> listed.last != null).toList();
+    private List<Branch> restorable() {
+        return timelines.stream().filter(listed -> listed.last() != null).toList();
     }
 
     /** Checks the passphrase against the newest base backups, so that a wrong one is not reported as corruption. */
-    private void requireKey(Listed listed) throws IOException {
-        List<ChainLink> bases = listed.bases;
+    private void requireKey(Branch listed) throws IOException {
+        List<ChainLink> bases = listed.bases();
         IOException mismatch = null;
         for (ChainLink base : bases.subList(Math.max(0, bases.size() - KEY_CHECKS_MAX), bases.size())) {
             try {
-                listed.timeline.open(base, envelope).close();
+                listed.timeline().open(base, envelope).close();
                 return;
             } catch (WrongPassphraseException | PassphraseRequiredException | NotEncryptedException e) {
                 mismatch = e;
@@ -161,8 +146,7 @@ public final class Recovery {
      */
     public static boolean isIn(BackupTarget target) throws IOException {
         for (BackupTimeline timeline : BackupTimeline.allIn(target)) {
-            if (target.find(timeline.key(TargetMarker.NAME)).isPresent()
-                    || !timeline.bases().isEmpty()) {
+            if (timeline.exists()) {
                 return true;
             }
         }
@@ -177,9 +161,9 @@ public final class Recovery {
     /** Returns the CA of the timeline that was rebuilt, or else of the newest timeline. Returns null if the timeline does not carry a CA. */
     public byte @Nullable [] clusterCa() throws IOException {
         try {
-            return envelope.encrypts() ? chosen.timeline.clusterCa(envelope) : null;
+            return envelope.encrypts() ? chosen.timeline().clusterCa(envelope) : null;
         } catch (DamagedBackupException | WrongPassphraseException | NotEncryptedException e) {
-            listener.warning(chosen.timeline.location(BackupTimeline.CA)
+            listener.warning(chosen.timeline().location(BackupTimeline.CA)
                     + " is corrupt, so the backup does not carry the cluster's CA.");
             return null;
         }
@@ -203,17 +187,17 @@ public final class Recovery {
         } else {
             chosen = point.isRevision() ? chooseByRevision(point.revision()) : chooseLatest();
         }
-        return new TimelineReplay(chosen.timeline, chosen.bases, envelope, listener, options, placed).rebuild(file);
+        return new TimelineReplay(chosen.timeline(), chosen.bases(), envelope, listener, options, placed).rebuild(file);
     }
 
     private RecoveryPoint chooseByTime(RecoveryPoint point) throws IOException {
         List<ClockRuns.Run> runs = new ArrayList<>();
-        for (Listed listed : restorable()) {
+        for (Branch listed : restorable()) {
             runs.addAll(ClockRuns.of(
-                    listed.timeline.number(),
-                    listed.bases.get(0),
-                    listed.timeline.clockBreaks(),
-                    Objects.requireNonNull(listed.last)));
+                    listed.number(),
+                    listed.bases().get(0),
+                    listed.timeline().clockBreaks(),
+                    Objects.requireNonNull(listed.last())));
         }
         ClockRuns.Run run = ClockRuns.at(runs, point.millis(), options.clock.millis());
         if (point.millis() > run.toMillis()) {
@@ -224,23 +208,30 @@ public final class Recovery {
             listener.warning(stepBack);
         }
         chosen = restorable().stream()
-                .filter(listed -> listed.timeline.number() == run.timeline())
+                .filter(listed -> listed.number() == run.timeline())
                 .findFirst()
                 .orElseThrow();
+        for (Branch other : restorable()) {
+            Branch newer = other.number() > chosen.number() ? other : chosen;
+            Branch older = other.number() > chosen.number() ? chosen : other;
+            if (point.millis() >= newer.bases().get(0).millis()) {
+                requireNoRivalry(newer.rivalry(older), "states for " + RecoveryTime.format(point.millis()));
+            }
+        }
         return point.within(run.firstIndex(), run.lastIndex());
     }
 
-    private Listed chooseByRevision(long revision) {
-        List<Listed> begun = restorable().stream()
-                .filter(listed -> listed.bases.get(0).revision() <= revision)
+    private Branch chooseByRevision(long revision) {
+        List<Branch> begun = restorable().stream()
+                .filter(listed -> listed.bases().get(0).revision() <= revision)
                 .toList();
-        List<Listed> having = begun.stream()
-                .filter(listed -> Objects.requireNonNull(listed.last).revision() >= revision)
+        List<Branch> having = begun.stream()
+                .filter(listed -> Objects.requireNonNull(listed.last()).revision() >= revision)
                 .toList();
         if (having.size() > 1) {
             throw ClockRuns.uncertain(
-                    "Timelines " + having.get(0).timeline.number() + " and "
-                            + having.get(1).timeline.number() + " both have a revision " + revision + ".",
+                    "Timelines " + having.get(0).number() + " and "
+                            + having.get(1).number() + " both have a revision " + revision + ".",
                     "Choose one with --timeline N.");
         }
         return !having.isEmpty()
@@ -248,34 +239,31 @@ public final class Recovery {
                 : begun.isEmpty() ? restorable().get(0) : begun.get(begun.size() - 1);
     }
 
-    /**
-     * Returns the newest timeline. Throws if an older timeline has a change from after the newest one began, as after a
-     * trial restore beside a running cluster.
-     */
-    private Listed chooseLatest() {
+    /** Returns the newest timeline. Throws if an older one continued beside it, as after a trial restore. */
+    private Branch chooseLatest() {
         requireNewestHasBase();
-        Listed newest = timelines.get(timelines.size() - 1);
-        for (Listed older : restorable()) {
-            long endMillis = Objects.requireNonNull(older.last).millis();
-            if (!older.equals(newest) && endMillis > newest.bases.get(0).millis()) {
-                throw ClockRuns.uncertain(
-                        "The backup has two latest states: timeline " + older.timeline.number() + " has a change at "
-                                + RecoveryTime.format(endMillis) + ", after timeline " + newest.timeline.number()
-                                + " began. Two clusters may have written to " + target.location("") + ".",
-                        "Choose one with --timeline N. To see them: node-agent backup list " + target.location(""));
-            }
-        }
+        Branch newest = timelines.get(timelines.size() - 1);
+        requireNoRivalry(newest.rivalry(timelines), "latest states");
         return newest;
     }
 
-    private void requireNewestHasBase() {
-        Listed newest = timelines.get(timelines.size() - 1);
-        if (newest.last == null) {
+    private void requireNoRivalry(@Nullable String rivalry, String states) {
+        if (rivalry != null) {
             throw ClockRuns.uncertain(
-                    "The newest timeline, " + newest.timeline.number()
+                    "The backup has two " + states + ": " + rivalry + ". Two clusters may have written to "
+                            + target.location("") + ".",
+                    "Choose one with --timeline N. To see them: node-agent backup list " + target.location(""));
+        }
+    }
+
+    private void requireNewestHasBase() {
+        Branch newest = timelines.get(timelines.size() - 1);
+        if (newest.last() == null) {
+            throw ClockRuns.uncertain(
+                    "The newest timeline, " + newest.number()
                             + ", has no base backup, so its changes cannot be restored.",
                     "To restore the timeline before it, add --timeline "
-                            + restorable().get(restorable().size() - 1).timeline.number() + ".");
+                            + restorable().get(restorable().size() - 1).number() + ".");
         }
     }
 }

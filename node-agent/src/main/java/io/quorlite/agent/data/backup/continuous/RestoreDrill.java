@@ -75,12 +75,14 @@ public final class RestoreDrill {
 
     private final BackupContext context;
     private final Datastore store;
+    private final ForkWatch forks;
     private final ExecutorService threads;
     private final Semaphore idle = new Semaphore(1);
     private long seenVersion = -1;
     private long startedSteadyMillis;
 
-    RestoreDrill(BackupContext context, ExecutorService threads) {
+    RestoreDrill(BackupContext context, ForkWatch forks, ExecutorService threads) {
+        this.forks = forks;
         this.context = context;
         this.store = context.store();
         this.threads = threads;
@@ -227,6 +229,10 @@ public final class RestoreDrill {
 
     private Proof prove() throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
+        String fork = forks.check();
+        if (fork != null) {
+            throw ClockRuns.uncertain("The backup is not proven, because " + fork, "");
+        }
         Base base = progress().base();
         Live live = live();
         if (!DatastoreWaits.waitUntil(
@@ -250,12 +256,12 @@ public final class RestoreDrill {
         try {
             Path passphraseFile = context.settings().passphraseFile();
             Throttle throttle = Throttle.whileWriting(context.feed()::appliedIndex);
-            // the passphrase comes from the file, as in a real restore
+            // as in a plain restore, the passphrase comes from the file, and no timeline is named
             Recovery recovery = new Recovery(
                     context.target(),
                     passphraseFile == null ? null : BackupKey.read(passphraseFile),
                     new FailOnWarning(),
-                    new Recovery.Options(timeline, false, throttle, InstantSource.system()));
+                    new Recovery.Options(0, false, throttle, InstantSource.system()));
             Path file = directory.resolve("backup.db");
             Recovery.Result result = recovery.rebuild(RecoveryPoint.LATEST.within(0, index), file);
             Backup backup = BackupFiles.verify(file, throttle).backup();

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the cluster's timeline in the target, and begins one if the target is empty or the cluster descends from one of its timelines. Thread-safe. */
 final class TimelineClaim {
-    private static final String USE_ANOTHER = ". Set backup.continuous.target to an empty directory or prefix";
 
     /**
      * The timeline that belongs to this cluster, with the marker object that records this ownership in the backup
@@ -85,17 +84,26 @@ final class TimelineClaim {
         Collections.reverse(timelines);
         TargetMarker newest = null;
         int next = 1;
+        boolean replaces = false; // whether the operator has named the newest timeline
+        List<Integer> outlivedBy = List.of();
         for (BackupTimeline timeline : timelines) {
             TargetMarker stored = readMarker(timeline);
             TargetMarker marker = stored != null ? stored : recover(timeline, state.progress());
             if (marker == null) {
                 continue;
             }
+            replaces |= newest == null && marker.history().equals(continues);
             if (marker.history().equals(state.history())) {
+                if (replaces) {
+                    throw new ForkException("backup.continuous.continues names the newest timeline");
+                }
                 if (!marker.cluster().equals(clusterId)) {
                     throw new ForkException("it was replaced by 'recover force-single'");
                 }
                 return stored != null ? accept(timeline, stored) : write ? begin(timeline, marker) : null;
+            }
+            if (!replaces && marker.history().equals(state.parent())) {
+                outlivedBy = timeline.outlivedBy();
             }
             next = Math.max(next, timeline.number() + 1);
             newest = newest == null || isParent(marker, state) ? marker : newest;
@@ -103,12 +111,17 @@ final class TimelineClaim {
         if (newest != null) {
             requireParent(newest, state);
         }
-        return write
-                ? begin(
-                        new BackupTimeline(target, next),
-                        TargetMarker.create(
-                                clusterId, state.history(), UUID.randomUUID().toString(), key.envelope()))
-                : null;
+        if (!write) {
+            return null;
+        }
+        BackupTimeline begun = new BackupTimeline(target, next);
+        for (int older : outlivedBy) {
+            begun.putOutlivedBy(older); // a trial does not become the real cluster by forking again
+        }
+        return begin(
+                begun,
+                TargetMarker.create(
+                        clusterId, state.history(), UUID.randomUUID().toString(), key.envelope()));
     }
 
     private boolean isParent(TargetMarker marker, UploadState state) {
@@ -121,8 +134,9 @@ final class TimelineClaim {
                     + (marker.cluster().equals(clusterId)
                             ? "this cluster from before it was recreated"
                             : "another cluster, " + marker.cluster())
-                    + USE_ANOTHER + ". If this cluster replaces that one, set backup.continuous.continues="
-                    + marker.history() + " instead");
+                    + ". To bring that data back: node-agent restore " + target.location("")
+                    + " --other-cluster. Otherwise set backup.continuous.target to an empty directory or prefix, or make this cluster's"
+                    + " data REPLACE that backup with backup.continuous.continues=" + marker.history());
         }
         requireSamePassphrase(marker);
     }
@@ -198,7 +212,7 @@ final class TimelineClaim {
             marker.requireKey(envelope);
             return envelope;
         } catch (WrongPassphraseException e) {
-            throw otherPassphrase("is encrypted with another passphrase than this node's");
+            throw otherPassphrase("is encrypted with another passphrase than this node's" + key.peculiarity());
         }
     }
 

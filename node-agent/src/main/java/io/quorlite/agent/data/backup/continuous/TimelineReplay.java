@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.backup.continuous;
 
+import io.quorlite.agent.cluster.settings.SharedSettings;
 import io.quorlite.agent.data.backup.continuous.Recovery.Result;
 import io.quorlite.agent.data.backup.format.Envelope;
 import io.quorlite.agent.data.backup.format.NotEncryptedException;
@@ -40,7 +41,7 @@ final class TimelineReplay {
      * A restore to a time fails if an omitted change may have been committed more than this long before that time. The
      * limit covers an election under load.
      */
-    private static final Duration UNCERTAINTY_MAX = Duration.ofSeconds(5);
+    static final Duration UNCERTAINTY_MAX = Duration.ofSeconds(5);
 
     private final BackupTimeline timeline;
     private final List<ChainLink> bases;

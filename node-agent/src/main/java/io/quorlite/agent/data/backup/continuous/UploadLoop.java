@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A member's part in the continuous backup. As the uploader, it starts the uploads that are due and publishes the {@link UploadState}. Otherwise
  * it retains the log that is not yet uploaded, prepares for a takeover, and takes over if the published state stops changing while work remains.
- * The loop also drives the tasks that every member has: the {@link TimeMarker}, the {@link NodeCheck} and the {@link RestoreDrill}.
+ * The loop also drives the tasks that every member has: the {@link TimeMarker}, the {@link NodeCheck},
+ * the {@link ForkWatch} and the {@link RestoreDrill}.
  *
  * <p>A member acts on its own copy of the state and never waits for the record to commit, so the last changes are uploaded even without a
  * quorum. The loop's thread does no network I/O, and the mutable fields belong to that thread.
@@ -60,6 +61,7 @@ final class UploadLoop {
     private final UploadJob pruning;
     private final TimeMarker marker;
     private final NodeCheck check;
+    private final ForkWatch forks;
     private final RestoreDrill drill;
     private volatile boolean stopping;
 
@@ -97,7 +99,8 @@ final class UploadLoop {
         this.pruning = job(Task.PRUNE, timing::baseBackoff);
         this.marker = new TimeMarker(context);
         this.check = new NodeCheck(context, uploads);
-        this.drill = new RestoreDrill(context, uploads);
+        this.forks = new ForkWatch(context, uploads);
+        this.drill = new RestoreDrill(context, forks, uploads);
     }
 
     private UploadJob job(Task task, IntFunction<Duration> backoff) {
@@ -170,6 +173,7 @@ final class UploadLoop {
         }
         if (!stopping) {
             check.tick(shared, state != null, now);
+            forks.tick(shared, state != null, now);
             drill.tick(shared);
         }
         retain(Objects.requireNonNullElse(own, shared));

@@ -91,6 +91,16 @@ record UploadTiming(Duration interval, Duration retention) {
         return interval.multipliedBy(12);
     }
 
+    /** Returns how often a member probes for the next timeline: by default 10 s as the uploader, or else a minute. */
+    Duration forkProbe(boolean uploading) {
+        return uploading ? interval.multipliedBy(2) : headInterval();
+    }
+
+    /** Returns how often a probing member lists all timelines: every five minutes by default. */
+    Duration forkCheck() {
+        return headInterval().multipliedBy(5);
+    }
+
     Duration pruneInterval() {
         return min(PRUNE_INTERVAL_MAX, retention.dividedBy(4));
     }

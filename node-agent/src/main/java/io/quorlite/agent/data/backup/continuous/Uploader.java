@@ -10,6 +10,7 @@ import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.backup.changes.ChangeFeed.Comparison;
 import io.quorlite.internal.backup.changes.ChangeFeed.Written;
 import io.quorlite.internal.backup.changes.ClockBreak;
+import io.quorlite.server.internal.grpc.AuditLog;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -214,6 +215,7 @@ final class Uploader {
                 "base backup uploaded file={} revision={}",
                 own.timeline().location(base.link.name()),
                 base.link.revision());
+        AuditLog.ofNode("base-backup", own.timeline().location(base.link.name()));
         long running = context.runningMillis();
         return context.effect(
                 own,
@@ -296,10 +298,12 @@ final class Uploader {
             if (written == null) {
                 return null;
             }
+            // store clock breaks before the object, because a restore would misread its times without them
             for (ClockBreak one : written.breaks()) {
-                timeline.put(
-                        one); // store clock breaks before the object, because a restore would misread its times without
-                // them
+                timeline.put(one);
+            }
+            for (long index : written.untimed()) {
+                timeline.putUntimed(index);
             }
             ChainLink link = new ChainLink(firstIndex, written.lastIndex(), written.millis(), written.revision());
             String key = timeline.key(link.name());

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.TrustManager;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -37,7 +38,7 @@ final class S3Connection implements AutoCloseable {
      * @throws AgentException if a file is missing or invalid
      */
     S3Connection(S3Settings settings, S3Limits limits) throws TargetException {
-        credentials = new S3Credentials(settings);
+        credentials = new S3Credentials(settings, (tokenFile, role) -> webIdentity(settings, limits, tokenFile, role));
         Optional<URI> custom = endpoint(settings);
         String region = region(settings);
         URI endpoint = custom.orElseGet(() -> URI.create("https://s3." + region + ".amazonaws.com"));
@@ -51,6 +52,16 @@ final class S3Connection implements AutoCloseable {
             http.close();
             throw e;
         }
+    }
+
+    private AwsCredentialsProvider webIdentity(S3Settings settings, S3Limits limits, Path tokenFile, String role)
+            throws TargetException {
+        return new WebIdentity(
+                settings,
+                tokenFile,
+                role,
+                region(settings),
+                sts -> http(settings, sts, S3Proxies.select(settings, sts), limits));
     }
 
     private Optional<URI> endpoint(S3Settings settings) throws TargetException {

@@ -1,6 +1,7 @@
 package io.quorlite.agent.data.backup.targets;
 
 import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
  * Finds the credentials and the profile for S3. The order is: a configured credentials file or profile, the variables
- * with keys, the AWS files in the home directory, a container's credentials endpoint, and the EC2 instance's role.
+ * with keys, a web identity token,
+ * the AWS files in the home directory, a container's credentials endpoint, and the EC2 instance's role.
  *
  * <p>The SDK's default chain is not used. It queries the instance metadata address on every host that has no
  * credentials, and it ignores a change to a file. Thread-safe.
@@ -34,6 +36,7 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
                     + " AWS_SECRET_ACCESS_KEY";
 
     private final S3Settings settings;
+    private final TokenExchange webIdentity;
     private final Path credentialsFile;
     private final Path configFile;
     private final String profileName;
@@ -41,7 +44,13 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
     private List<Long> sourceFileVersions = List.of(); // guarded by this
     private volatile @Nullable AwsCredentials last;
 
-    S3Credentials(S3Settings settings) {
+    /** Creates the provider for a token file and a role. */
+    interface TokenExchange {
+        AwsCredentialsProvider of(Path tokenFile, String role) throws TargetException;
+    }
+
+    S3Credentials(S3Settings settings, TokenExchange webIdentity) {
+        this.webIdentity = webIdentity;
         this.settings = settings;
         Path home = Path.of(settings.variable("HOME").orElse(System.getProperty("user.home")), ".aws");
         credentialsFile = Optional.ofNullable(settings.credentialsFile())
@@ -74,6 +83,8 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
             AwsCredentials credentials = source.resolveCredentials();
             last = credentials;
             return credentials;
+        } catch (AgentException e) {
+            throw e;
         } catch (RuntimeException e) {
             // the SDK's message may quote the output of the process or the endpoint
             throw new AgentException(
@@ -91,6 +102,16 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
             String secret = settings.variable("AWS_SECRET_ACCESS_KEY")
                     .orElseThrow(() -> missing("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"));
             return keys(id.get(), secret, settings.variable("AWS_SESSION_TOKEN"));
+        }
+        Optional<String> token = settings.variable("AWS_WEB_IDENTITY_TOKEN_FILE");
+        if (!configured && token.isPresent()) {
+            String role = settings.variable("AWS_ROLE_ARN")
+                    .orElseThrow(() -> missing("AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not"));
+            try {
+                return webIdentity.of(Path.of(token.get()), role);
+            } catch (TargetException e) {
+                throw ErrorTranslator.toAgentException(e);
+            }
         }
         Optional<AwsCredentialsProvider> fromProfile = fromProfile();
         if (fromProfile.isPresent()) {

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,9 @@ final class S3Errors {
     private static final int DETAIL_CHARS_MAX = 200;
     private static final Set<String> CREDENTIALS =
             Set.of("InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken");
+    private static final Set<String> REGION = Set.of(
+            "AuthorizationHeaderMalformed", "IllegalLocationConstraintException", "InvalidRegion", "PermanentRedirect");
+    private static final Set<String> SERVER = Set.of("InternalError", "ServiceUnavailable", "SlowDown");
     private static final Pattern FULL = Pattern.compile("(?i).*(quota|StorageFull|InsufficientCapacity).*");
 
     private final String server;
@@ -106,7 +110,10 @@ final class S3Errors {
         if (code.equals("NoSuchBucket")) {
             return new TargetException(ExitCode.USAGE, start + "create the bucket, or correct its name");
         }
-        if (status == 301 || status == 307 || code.equals("AuthorizationHeaderMalformed")) {
+        if (status == 301
+                || status == 307
+                || REGION.contains(code)
+                || (status == 400 && text.toLowerCase(Locale.ROOT).contains("region"))) {
             return new TargetException(
                     ExitCode.USAGE,
                     start + "set backup.s3.region or --s3-region to "
@@ -124,7 +131,8 @@ final class S3Errors {
         if (status == 401 || status == 403) {
             return new TargetException(ExitCode.TOKEN, start + "check the credentials' permissions for this bucket");
         }
-        return status >= 500
+        // S3 can report a server error in the body of a response with the status 200
+        return status >= 500 || status == 429 || SERVER.contains(code)
                 ? new TargetException(ExitCode.UNREACHABLE, start + "check the server's health and free space")
                 : new TargetException(ExitCode.USAGE, start + "check the endpoint and the path style");
     }

@@ -7,6 +7,7 @@ import io.quorlite.agent.support.error.ExitCode;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param pathStyle whether the bucket is part of the path; null to decide by the endpoint
  * @param proxy may contain a password
  * @param variables the environment variables that concern S3; may contain secrets
+ * @param versionsAt the time as of which to read a versioned bucket; null for the current objects
  */
 public record S3Settings(
         @Nullable URI endpoint,
@@ -34,7 +36,8 @@ public record S3Settings(
         @Nullable URI proxy,
         @Nullable Path credentialsFile,
         @Nullable String profile,
-        Map<String, String> variables) {
+        Map<String, String> variables,
+        @Nullable Instant versionsAt) {
     /** The configuration keys that these settings are read from. */
     public static final List<SettingKey> KEYS = List.of(
             SettingKey.BACKUP_S3_ENDPOINT,
@@ -79,7 +82,12 @@ public record S3Settings(
                 read(config, SettingKey.BACKUP_S3_PROXY, S3Settings::parseProxy),
                 read(config, SettingKey.BACKUP_S3_CREDENTIALS_FILE, root::resolve),
                 read(config, SettingKey.BACKUP_S3_PROFILE, text -> text),
-                environment);
+                environment,
+                null);
+    }
+
+    public S3Settings withVersionsAt(Instant time) {
+        return new S3Settings(endpoint, region, pathStyle, caFile, proxy, credentialsFile, profile, variables, time);
     }
 
     private static <T> @Nullable T read(Configuration config, SettingKey key, Function<String, T> parser) {

@@ -41,6 +41,8 @@ final class S3Target implements BackupTarget {
     private final String bucket;
     private final S3Settings settings;
     private final S3Limits limits;
+    private final @Nullable S3Versions versions; // null to read the current objects
+
     private @Nullable S3Connection connection; // guarded by this
     private volatile boolean closed;
 
@@ -49,6 +51,8 @@ final class S3Target implements BackupTarget {
         this.bucket = root.bucket();
         this.settings = settings;
         this.limits = limits;
+        Instant time = settings.versionsAt();
+        this.versions = time == null ? null : new S3Versions(bucket, time, limits);
     }
 
     /**
@@ -98,6 +102,10 @@ final class S3Target implements BackupTarget {
             throws IOException {
         String prefix = root.keyOf(ObjectNames.checkedFolder(folder));
         run("list", folder, client -> {
+            if (versions != null) {
+                var unused = consumer.test(versions.list(client, prefix));
+                return;
+            }
             Set<String> tokens = new HashSet<>();
             ListObjectsV2Request.Builder request = ListObjectsV2Request.builder()
                     .bucket(bucket)
@@ -159,13 +167,20 @@ final class S3Target implements BackupTarget {
     }
 
     private S3Download download(S3Client client, String name, @Nullable String range) throws IOException {
+        String version = versions == null ? null : versions.versionOf(client, key(name));
+        if (versions != null && version == null) {
+            throw new NoSuchFileException(location(name));
+        }
         GetObjectRequest request = GetObjectRequest.builder()
                 .bucket(bucket)
                 .key(key(name))
                 .range(range)
+                .versionId(version)
                 .build();
         S3Download download = new S3Download(client, request, limits.attempts(), e -> failure("read", name, e));
-        if (Objects.equals(download.response().contentLength(), 0L) && !isListed(client, request.key())) {
+        if (version == null
+                && Objects.equals(download.response().contentLength(), 0L)
+                && !isListed(client, request.key())) {
             download.close(); // SeaweedFS returns a folder as if it were an empty object
             throw new NoSuchFileException(location(name));
         }

@@ -3,10 +3,12 @@ package io.quorlite.agent.data.backup.continuous;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.data.backup.continuous.FaultyTarget.Fault;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.support.FileTrees;
@@ -33,7 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs three members through a seeded sequence of lost uploaders, wrong clocks, outages and rollbacks, over about ten simulated days with a retention
+ * Runs three members through a seeded sequence of lost uploaders, wrong clocks, outages, rollbacks, trial restores
+ * and a refounding, over about ten simulated days with a retention
  * of four. The verdict: a restore that succeeds equals the acknowledged history at its time, and no retained write with a sound time is out of reach.
  */
 @Timeout(1200)
@@ -52,6 +55,7 @@ class BackupSimulationTest {
         OUTAGE,
         UNMARKED_WRITE,
         ROLLBACK,
+        TRIAL_RESTORE,
         DAYS_PASS
     }
 
@@ -114,6 +118,7 @@ class BackupSimulationTest {
                 run(step);
                 settle();
             }
+            refound();
         }
         assertThat(uploads.restore(RecoveryPoint.LATEST).keys())
                 .as("seed %d, latest", seed)
@@ -189,6 +194,7 @@ class BackupSimulationTest {
                 startAll();
             }
             case ROLLBACK -> rollBack();
+            case TRIAL_RESTORE -> restoreForATrial();
             case DAYS_PASS -> {
                 long before = uploads.recordedBaseIndex(leader());
                 var unused = uploads.advance(Duration.ofHours(25));
@@ -242,6 +248,64 @@ class BackupSimulationTest {
         }
         uploads.awaitMarked(leaderName());
         setTarget(Fault.NONE);
+        awaitTimelineAfter(timeline);
+    }
+
+    /** Lets a trial continue the target while the cluster is idle or down, and then follows the warning's advice. */
+    private void restoreForATrial() throws Exception {
+        boolean down = random.nextBoolean();
+        if (down) {
+            stopAll();
+        }
+        var unused = pause();
+        try (Datastore trial = uploads.refound(temp.resolve("trial"))) {
+            uploads.start("trial", trial);
+            uploads.awaitUploaded(trial);
+            doubtful.add(pause() + 1);
+            LoopbackCluster.put(trial, "junk", "1");
+            uploads.awaitUploaded(trial);
+            uploads.kill("trial");
+        }
+        uploads.continues = "";
+        if (down) {
+            startAll();
+        }
+        await("the warning", () -> uploads.status(leader()).fork() != null);
+        for (RecoveryPoint point : List.of(RecoveryPoint.LATEST, RecoveryPoint.atTime(uploads.now()))) {
+            assertThatThrownBy(() -> uploads.restore(point)).hasMessageStartingWith("The backup has two");
+        }
+        ContinuousStatus warned = uploads.status(leader());
+        stopAll();
+        unused = pause();
+        uploads.continues = String.valueOf(warned.fork()).replaceFirst(".*=", "");
+        startAll();
+        awaitTimelineAfter(warned.timeline());
+    }
+
+    /** Loses all disks. An empty cluster must leave the backup alone, and a restored cluster must continue it. */
+    private void refound() throws Exception {
+        stopAll();
+        uploads.continues = "";
+        try (Datastore empty = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("empty")))) {
+            uploads.start("empty", empty);
+            assertThat(uploads.awaitFailure(empty)).contains("To bring that data back");
+            uploads.kill("empty");
+        }
+        doubtful.add(pause() - 1);
+        try (Datastore founder = uploads.refound(temp.resolve("founder"))) {
+            assertThat(ClientData.keysAt(founder, 0))
+                    .isEqualTo(history.lastEntry().getValue());
+            uploads.start("founder", founder);
+            uploads.awaitUploaded(founder);
+            sound.add(pause());
+            LoopbackCluster.put(founder, "after the refounding", "1");
+            history.put(uploads.now(), ClientData.keysAt(founder, 0));
+            uploads.awaitUploaded(founder);
+            uploads.stop("founder");
+        }
+    }
+
+    private void awaitTimelineAfter(int timeline) {
         await(
                 "a new timeline",
                 () -> uploads.status(leader()).timeline() > timeline

@@ -254,6 +254,7 @@ class RecoveryTest {
         Files.delete(uploads.directory.resolve(segments.get(segments.size() - 1).name()));
         assertThat(failureAt(RecoveryPoint.LATEST))
                 .hasMessageContaining("is missing. The last point that can be reached is revision 3");
+        assertThat(uploads.caveats()).singleElement().asString().startsWith("Later segments are missing");
     }
 
     @Test

@@ -379,6 +379,7 @@ class UploadLoopTest {
         assertThat(uploads.restore(RecoveryPoint.atTime(afterwards))).isEqualTo(corrected);
         assertThatThrownBy(() -> uploads.restore(RecoveryPoint.atTime(during)))
                 .hasMessageContaining("the cluster's clock jumped");
+        assertThat(uploads.caveats()).anyMatch(text -> text.startsWith("The clock jumped"));
     }
 
     @Test
@@ -419,6 +420,10 @@ class UploadLoopTest {
 
         assertThatThrownBy(() -> uploads.restore(RecoveryPoint.atTime(inside)))
                 .hasMessageContaining("was committed between 2027-01-05 14:00:00 UTC and 2027-01-05 14:20:00 UTC");
+        assertThat(uploads.caveats())
+                .singleElement()
+                .asString()
+                .startsWith("No time between 2027-01-05 14:00:00 UTC and 2027-01-05 14:20:00 UTC");
         assertThat(uploads.restore(RecoveryPoint.atTime(start))).isEqualTo(before);
         assertThat(uploads.restore(RecoveryPoint.atTime(end))).isEqualTo(ClientData.of(store));
     }

@@ -65,6 +65,25 @@ final class UploadingMembers implements AutoCloseable {
         this.s3 = S3Settings.of(Configuration.load(Map.of(), Map.of(), temp.resolve("none.yaml")), temp);
     }
 
+    /** Returns the sentences with which a listing announces the restores that are refused. */
+    List<String> caveats() throws IOException {
+        try (BackupTarget target = open()) {
+            return RestorableSpan.in(target).stream()
+                    .flatMap(span -> span.caveats().stream())
+                    .toList();
+        }
+    }
+
+    /** Restores the latest state as a new cluster in {@code data}. Loops that start later continue that history. */
+    Datastore refound(Path data) throws IOException {
+        Path file = Files.createTempDirectory(temp, "refound").resolve("backup.db");
+        try (BackupTarget target = open()) {
+            continues = recovery(target).rebuild(RecoveryPoint.LATEST, file).history();
+        }
+        var unused = Datastore.restore(file, DatastoreConfig.inDirectory(data));
+        return Datastore.open(DatastoreConfig.inDirectory(data));
+    }
+
     void start(String node, Datastore store) throws IOException {
         start(node, store, FaultyTarget.Fault.NONE);
     }
@@ -160,7 +179,7 @@ final class UploadingMembers implements AutoCloseable {
     ContinuousStatus status(Datastore store) {
         return Objects.requireNonNullElse(
                 ContinuousStatus.of(store.system(), Instant.ofEpochMilli(millis.get())),
-                new ContinuousStatus("", "", null, null, 0, 0, null, 0, null, null, null));
+                new ContinuousStatus("", "", null, null, 0, 0, null, 0, null, null, null, null));
     }
 
     /** Waits until everything that {@code store} has applied can be restored. The newest write must be a write of a key. */

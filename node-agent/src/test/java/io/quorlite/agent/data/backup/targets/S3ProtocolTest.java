@@ -174,7 +174,8 @@ class S3ProtocolTest {
         try (BackupTarget target = open()) {
             HttpHandler failed = error(200, "InternalError", "try again");
             server.respond(created, part, part, failed, failed, failed, response(204, ""));
-            assertThatThrownBy(() -> target.put("a", file)).hasMessageContaining("InternalError");
+            assertThatThrownBy(() -> target.put("a", file))
+                    .hasMessageContainingAll("InternalError", "the server's health");
             assertThat(server.received()).extracting(Received::line).endsWith("DELETE /bucket/p/a?uploadId=u");
         }
         try (ScriptedServer second = new ScriptedServer()) {
@@ -209,6 +210,75 @@ class S3ProtocolTest {
     }
 
     @Test
+    void exchangesTheCurrentWebIdentityTokenForCredentials() throws IOException {
+        Path token = Files.writeString(home.resolve("token"), "first-token\n");
+        variables.clear();
+        variables.putAll(Map.of(
+                "AWS_WEB_IDENTITY_TOKEN_FILE",
+                token.toString(),
+                "AWS_ROLE_ARN",
+                "arn:aws:iam::1:role/db",
+                "AWS_ENDPOINT_URL_STS",
+                server.endpoint()));
+        try (BackupTarget target = open()) {
+            server.respond(temporaryKey("EXPIRING", 5), LISTING, temporaryKey("RENEWED", 3_600), LISTING);
+            assertThat(target.list("")).isEmpty();
+            Files.writeString(token, "second-token");
+            assertThat(target.list("")).isEmpty();
+        }
+        assertThat(server.received().get(0).body()).contains("WebIdentityToken=first-token", "role%2Fdb");
+        assertThat(server.received().get(2).body()).contains("WebIdentityToken=second-token");
+        assertThat(server.lastHeader("Authorization")).contains("RENEWED");
+
+        server.respond(
+                response(
+                        403,
+                        "<ErrorResponse><Error><Code>AccessDenied</Code><Message>second-token</Message></Error></ErrorResponse>"));
+        assertThat(failureOfList())
+                .hasMessageContainingAll("AccessDenied", "trust policy")
+                .hasMessageNotContaining("second-token");
+    }
+
+    private static HttpHandler temporaryKey(String id, long seconds) {
+        return response(200, """
+                <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult>
+                <AssumedRoleUser><Arn>arn:aws:sts::1:assumed-role/db/quorlite</Arn></AssumedRoleUser><Credentials>
+                <AccessKeyId>%s</AccessKeyId><SecretAccessKey>key</SecretAccessKey><SessionToken>session</SessionToken>
+                <Expiration>%s</Expiration></Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
+                """.formatted(id, Instant.now().plusSeconds(seconds)));
+    }
+
+    @Test
+    void readsTheVersionsOfATimeAcrossPages() throws IOException {
+        String entry =
+                "<%1$s><Key>p/%2$s</Key><VersionId>v%3$d</VersionId><Size>1</Size><LastModified>2027-01-0%3$dT00:00:00Z</LastModified></%1$s>";
+        server.respond(
+                response(
+                        200,
+                        "<ListVersionsResult><IsTruncated>true</IsTruncated><NextKeyMarker>p/a</NextKeyMarker><NextVersionIdMarker>v4</NextVersionIdMarker>"
+                                + entry.formatted("DeleteMarker", "a", 5) + entry.formatted("Version", "a", 4)
+                                + "</ListVersionsResult>"),
+                response(
+                        200,
+                        "<ListVersionsResult><IsTruncated>false</IsTruncated>" + entry.formatted("Version", "a", 2)
+                                + entry.formatted("Version", "a", 1) + entry.formatted("DeleteMarker", "pruned", 2)
+                                + entry.formatted("Version", "pruned", 1) + "</ListVersionsResult>"),
+                response(200, "x"));
+        S3Settings settings =
+                S3Settings.of(Configuration.load(config, Map.of(), home.resolve("none")), home, variables);
+        try (BackupTarget target =
+                BackupTargets.open("s3://bucket/p", settings.withVersionsAt(Instant.parse("2027-01-03T00:00:00Z")))) {
+            assertThat(target.list(""))
+                    .extracting(BackupTarget.StoredObject::name)
+                    .containsExactly("a");
+            assertThat(target.find("pruned")).isEmpty();
+            assertThat(target.find("a")).isPresent();
+        }
+        assertThat(server.received().get(1).line()).contains("version-id-marker=v4");
+        assertThat(server.received().get(2).line()).isEqualTo("GET /bucket/p/a?versionId=v2");
+    }
+
+    @Test
     void rejectsAListingThatIsNoneOrNeverEnds() {
         server.respond(response(200, "<html><body>Console</body></html>"));
         assertThat(failureOfList()).hasMessageContaining("not an S3 listing");
@@ -228,6 +298,8 @@ class S3ProtocolTest {
         "301, PermanentRedirect, USAGE, --s3-region to eu-north-1",
         "403, RequestTimeTooSkewed, TOKEN, clock",
         "403, AccessDenied, TOKEN, permissions",
+        "400, IllegalLocationConstraintException, USAGE, --s3-region to eu-north-1",
+        "400, InvalidRegion, USAGE, --s3-region",
         "500, InternalError, UNREACHABLE, health"
     })
     void explainsErrorsWithoutTheSecretsThatTheyRepeat(int status, String code, ExitCode exitCode, String hint) {

@@ -71,7 +71,7 @@ class S3TargetTest extends TargetContract {
                 S3Server.ACCESS_KEY,
                 "AWS_SECRET_ACCESS_KEY",
                 secret);
-        return new S3Settings(null, null, null, null, null, null, null, variables);
+        return new S3Settings(null, null, null, null, null, null, null, variables, null);
     }
 
     private List<String> unfinishedUploads() throws IOException {

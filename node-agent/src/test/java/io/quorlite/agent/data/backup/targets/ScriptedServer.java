@@ -4,7 +4,6 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -23,14 +22,16 @@ final class ScriptedServer implements AutoCloseable {
     private final List<Received> received = new CopyOnWriteArrayList<>();
 
     /** A request, whose {@code line} is the method and the URL. */
-    record Received(String line, Headers headers) {}
+    record Received(String line, Headers headers, String body) {}
 
     ScriptedServer() throws IOException {
         server.createContext("/", exchange -> {
             try (exchange) {
-                exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+                String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
                 received.add(new Received(
-                        exchange.getRequestMethod() + " " + exchange.getRequestURI(), exchange.getRequestHeaders()));
+                        exchange.getRequestMethod() + " " + exchange.getRequestURI(),
+                        exchange.getRequestHeaders(),
+                        body));
                 Objects.requireNonNullElse(script.poll(), response(400, "the script has ended"))
                         .handle(exchange);
             }

@@ -1,4 +1,4 @@
-package io.quorlite.internal.backup;
+package io.quorlite.internal.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoreRevisionTest {
     private static final Instant CREATED = Instant.parse("2027-03-01T00:00:00Z");
-    private static final long BILLION = BackupFiles.REVISIONS_SKIPPED;
+    private static final long BILLION = RestoreRevision.REVISIONS_SKIPPED;
 
     private static RestoreRevision after(long seconds) {
         return new RestoreRevision(CREATED.plusSeconds(seconds), 0);

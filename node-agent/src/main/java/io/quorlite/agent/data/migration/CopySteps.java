@@ -1,46 +1,74 @@
-package io.quorlite.agent.cli.backup;
+package io.quorlite.agent.data.migration;
 
-import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.cli.common.ExitHook;
-import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.data.migration.Contents;
-import io.quorlite.agent.data.migration.Copier;
-import io.quorlite.agent.data.migration.CopyReceipt;
-import io.quorlite.agent.data.migration.CopySource;
-import io.quorlite.agent.data.migration.CopyTarget;
-import io.quorlite.agent.data.migration.KeyComparison;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.RevisionRoute;
+import io.quorlite.agent.admin.routes.RevisionRoute.Raised;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.progress.ExitHook;
+import io.quorlite.agent.support.progress.ProgressListener;
+import io.quorlite.datastore.IndexMemory;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.members.Release;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that the {@code import} and {@code export} commands share: inspecting, copying and comparing keys, and
- * printing the results. An instance serves one command invocation.
+ * The steps that the {@code import} and {@code export} commands share: inspecting, copying and comparing keys.
+ * An instance serves one copy.
  */
-final class CopySteps {
+public final class CopySteps {
+    private static final Duration CALL = Duration.ofSeconds(60);
+
     private static final String RETRY_HINT = "Run the same command again to resume; it copies only the differences.";
 
     /** The minimum interval between progress updates, in nanoseconds. */
     private static final long UPDATE_NANOS = 500_000_000;
 
-    private final AgentCommand command;
-    private final ProgressLines lines;
+    private final ProgressListener lines;
+    private final Consumer<String> onInterrupt;
     private final CopySource source;
     private final CopyTarget target;
     private final String nonEmptyTargetHint;
     private final Copier copier;
     private final Path receiptFile;
-    private final long startNanos = System.nanoTime();
-    private long lastUpdateNanos = startNanos;
+    private long lastUpdateNanos = System.nanoTime();
     private long targetRevision;
 
-    record Planned(boolean dryRun, String source, String target) {}
+    /**
+     * Prepares one import or export.
+     *
+     * @param route identifies the source, target and key prefix. After a finished copy, a later command may copy just
+     *     the changes since then, but only if it has the same route.
+     * @param nonEmptyTargetHint the hint to print if the target is not empty
+     * @param onInterrupt receives a hint if the process exits during the copy
+     */
+    public CopySteps(
+            CopySource source,
+            CopyTarget target,
+            Path dataDirectory,
+            String route,
+            String nonEmptyTargetHint,
+            ProgressListener lines,
+            Consumer<String> onInterrupt) {
+        this.lines = lines;
+        this.onInterrupt = onInterrupt;
+        this.source = source;
+        this.target = target;
+        this.nonEmptyTargetHint = nonEmptyTargetHint;
+        this.copier = new Copier(source, target);
+        this.receiptFile = CopyReceipt.file(dataDirectory, route);
+    }
 
-    record Copied(
+    /** A finished copy. The components are fields of the commands' JSON result. */
+    public record Copied(
             boolean dryRun,
             String source,
             long sourceRevision,
@@ -50,28 +78,79 @@ final class CopySteps {
             long bytes,
             long expired) {}
 
+    /** Copies this cluster's keys to etcd. Returns null after a dry run. */
+    public @Nullable Copied export(boolean dryRun) throws IOException {
+        Contents contents = inspect();
+        lines.done("not copied", "history, revisions, users, roles, compact_rev_key and SQL databases");
+        return dryRun ? null : result(contents, copyAndCompare(contents));
+    }
+
+    /** Copies another store's keys to the cluster of {@code node}. Returns null after a dry run. */
+    public @Nullable Copied importInto(AdminClient node, boolean dryRun) throws IOException {
+        Contents contents = inspect();
+        requireHeap(node, contents);
+        lines.done("not copied", "history, revisions, users, roles and compact_rev_key");
+        if (dryRun) {
+            return null;
+        }
+        // Raise the revision before copying, so that the keys get revisions that no client has seen. Skip that when
+        // resuming: it compacts the history that a resumed copy needs.
+        if (!target.hasUnfinishedCopy()) {
+            var unused = raiseRevisionAbove(node, contents.revision());
+        }
+        KeyComparison comparison = copyAndCompare(contents);
+        raiseRevisionAbove(node, comparison.revision()).ifPresent(revision -> {
+            targetRevision = revision;
+            lines.done("revision", revision + ", above the source's, so running clients relist");
+        });
+        return result(contents, comparison);
+    }
+
+    private Copied result(Contents contents, KeyComparison comparison) {
+        return new Copied(
+                false,
+                source.name(),
+                comparison.revision(),
+                target.name(),
+                targetRevision,
+                comparison.keys(),
+                contents.bytes(),
+                comparison.expired());
+    }
+
+    private static void requireHeap(AdminClient node, Contents contents) {
+        IndexMemory index = node.nodeStatus(CALL).resources().indexMemory();
+        if (index != null && contents.indexBytes() >= index.limitBytes()) {
+            throw new AgentException(
+                    ExitCode.NO_SPACE,
+                    "NO_SPACE",
+                    "Refused: the source's keys do not fit in this node's heap of " + (index.heapBytes() >> 20)
+                            + " MiB. Nothing was changed.",
+                    "Restart every node with NODE_AGENT_HEAP=" + HeapLimits.heapFor(contents.indexBytes())
+                            + " or more.");
+        }
+    }
+
     /**
-     * Prepares one import or export.
-     *
-     * @param route identifies the source, target and key prefix. After a finished copy, a later command may copy just
-     *     the changes since then, but only if it has the same route.
-     * @param nonEmptyTargetHint the hint to print if the target is not empty
+     * Raises the cluster's revision far above the source's, and compacts the history. The margin is needed because, if
+     * the source is a file, clients may have seen later revisions. Returns the new revision, or empty if the cluster
+     * has not finalized an upgrade to 0.4.
      */
-    CopySteps(AgentCommand command, CopySource source, CopyTarget target, String route, String nonEmptyTargetHint) {
-        this.command = command;
-        this.lines = new ProgressLines(command);
-        this.source = source;
-        this.target = target;
-        this.nonEmptyTargetHint = nonEmptyTargetHint;
-        this.copier = new Copier(source, target);
-        this.receiptFile = CopyReceipt.file(command.folder().root(), route);
+    private static OptionalLong raiseRevisionAbove(AdminClient node, long sourceRevision) {
+
+        if (node.clusterStatus(CALL).clusterRelease().compareTo(new Release(0, 4)) < 0) {
+            return OptionalLong.empty();
+        }
+        Raised wanted = new Raised(sourceRevision + BackupFiles.REVISIONS_SKIPPED);
+        return OptionalLong.of(
+                node.post(RevisionRoute.PATH, wanted, Raised.class, CALL).revision());
     }
 
     /**
      * Scans the source's keys and returns their totals. Throws if the target is not usable, the source has no matching
      * keys, or a key is too large.
      */
-    Contents inspect() throws IOException {
+    private Contents inspect() throws IOException {
         if (!target.hasUnfinishedCopy()) {
             CopyReceipt finished = CopyReceipt.read(receiptFile);
             if (finished != null && target.follow(finished)) {
@@ -105,18 +184,9 @@ final class CopySteps {
         return contents;
     }
 
-    void printDryRun(String kind) {
-        lines.say(
-                "Nothing was changed." + (target.hasUnfinishedCopy() ? " An interrupted copy would be resumed." : ""));
-        lines.lastStep(kind, new Planned(true, source.name(), target.name()));
-    }
-
     /** Copies all keys from the source to the target, then compares the two. Throws if they differ. */
-    KeyComparison copyAndCompare(Contents contents) {
-        ExitHook interrupted = new ExitHook(() -> {
-            command.err().println("\nInterrupted. " + RETRY_HINT);
-            command.err().flush();
-        });
+    private KeyComparison copyAndCompare(Contents contents) {
+        ExitHook interrupted = new ExitHook(() -> onInterrupt.accept(RETRY_HINT));
         try (interrupted) {
             return copyAndVerify(contents);
         } catch (AgentException e) {
@@ -175,17 +245,6 @@ final class CopySteps {
         }
     }
 
-    /** Reports that the target's revision was raised after the copy, and its history compacted. */
-    void revisionRaised(long revision) {
-        targetRevision = revision;
-        lines.done("revision", revision + ", above the source's, so running clients relist");
-    }
-
-    /** Prints which kinds of data the import or export does not copy, such as history and users. */
-    void noteOmitted(String omitted) {
-        lines.done("not copied", omitted);
-    }
-
     /**
      * Deletes the key that marks the target as holding an unfinished copy. If the deletion fails, the error explains
      * that the copied data is nevertheless complete.
@@ -218,45 +277,8 @@ final class CopySteps {
         }
     }
 
-    void say(String text) {
-        lines.say(text);
-    }
-
-    /**
-     * Prints a warning if the target's revision is lower than the source's, because running clients that switch to the
-     * target would miss watch events.
-     *
-     * @return the source's revision minus the target's
-     */
-    long warnOfRevisions(KeyComparison comparison, String remedy) {
-        long behind = comparison.revision() - targetRevision;
-        if (behind > 0) {
-            lines.say("The source is at revision " + comparison.revision() + ", but the target is only at revision "
-                    + targetRevision + ". Restart all clients, otherwise their watches will miss changes. " + remedy);
-        }
-        return behind;
-    }
-
-    void report(String kind, Contents contents, KeyComparison comparison) {
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
-        lines.say(String.format(Locale.ROOT, "Copied %s in %.1f s.", count(comparison.keys(), "key"), seconds));
-        lines.lastStep(
-                kind,
-                new Copied(
-                        false,
-                        source.name(),
-                        comparison.revision(),
-                        target.name(),
-                        targetRevision,
-                        comparison.keys(),
-                        contents.bytes(),
-                        comparison.expired()));
-        if (command.global.output == OutputForm.QUIET) {
-            command.out().println(comparison.keys());
-        }
-    }
-
-    private static String count(long number, String noun) {
+    /** Returns a number with its noun, such as "1,000 keys". */
+    public static String count(long number, String noun) {
         return number(number) + " " + noun + (number == 1 ? "" : "s");
     }
 

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.common;
+package io.quorlite.agent.support.progress;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.cli.common;
+package io.quorlite.agent.support.progress;
 
 /** An action that runs if the process exits, for example on Ctrl-C, before this object is closed. */
 public final class ExitHook implements AutoCloseable {

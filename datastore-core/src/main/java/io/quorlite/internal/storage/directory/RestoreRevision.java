@@ -1,4 +1,4 @@
-package io.quorlite.internal.backup;
+package io.quorlite.internal.storage.directory;
 
 import io.quorlite.internal.mvcc.Revision;
 import java.time.Duration;
@@ -12,6 +12,12 @@ import java.time.Instant;
  * @param bump if not 0, the clock is not used, and this number is added to the backup's revision
  */
 public record RestoreRevision(Instant now, long bump) {
+    /**
+     * The least number of revisions that a recovery skips, as etcd recommends. The gap exceeds the writes that the
+     * recovery is expected to lose, so no revision is reused.
+     */
+    public static final long REVISIONS_SKIPPED = 1_000_000_000;
+
     /**
      * The number of revisions that one second of wall-clock time counts for when a restored cluster's first revision is
      * chosen. If a restored cluster averages fewer writes per second than this, a later restore starts above all of its
@@ -49,7 +55,8 @@ public record RestoreRevision(Instant now, long bump) {
             return bumped(backupRevision, seen + 1);
         }
         long byClock = byClock(backupRevision, created);
-        return byClock > seen ? byClock : BackupFiles.firstRevision(backupRevision, seen);
+        long skips = 1 + (Math.max(0, seen - backupRevision) + REVISIONS_SKIPPED / 2) / REVISIONS_SKIPPED;
+        return byClock > seen ? byClock : backupRevision + skips * REVISIONS_SKIPPED;
     }
 
     /**
@@ -69,7 +76,7 @@ public record RestoreRevision(Instant now, long bump) {
      * second value is higher if the backup comes from a cluster that was itself restored.
      */
     private long byClock(long backupRevision, Instant created) {
-        long skipped = backupRevision + BackupFiles.REVISIONS_SKIPPED;
+        long skipped = backupRevision + REVISIONS_SKIPPED;
         long revision =
                 Math.max(revisionsSince(EPOCH), skipped + revisionsSince(created.isBefore(EPOCH) ? now : created));
         return revision > CLOCK_REVISION_MAX ? skipped : revision;

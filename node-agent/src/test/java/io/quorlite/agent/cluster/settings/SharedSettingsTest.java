@@ -1,4 +1,4 @@
-package io.quorlite.agent.data.backup.continuous;
+package io.quorlite.agent.cluster.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,7 @@ class SharedSettingsTest {
     /** Reports a node's configuration, and returns the configuration that the node then uses. */
     private Configuration report(String node, Map<SettingKey, String> values, SettingKey... set) {
         SharedSettings own = SharedSettings.ownOf(config(values), Path.of("/data"));
-        cluster = cluster.after(seen.put(node, own), own, Set.of(set));
+        cluster = cluster.after(seen.put(node, own), own, Set.of(set), false);
         return cluster.applyTo(config(values));
     }
 
@@ -85,5 +86,54 @@ class SharedSettingsTest {
                 .isEqualTo("/srv/p");
         assertThat(cluster.text(PASSPHRASE)).isEqualTo("/etc/p");
         assertThat(cluster + " " + seen).doesNotContain("secret");
+    }
+
+    @Test
+    void upgradeSpreadsNoSettingThatWasPerNode() {
+        cluster = new SharedSettings(Map.of(TARGET.path(), "/t"), Set.of());
+        seen.put("n1", cluster); // as release 0.4 reports
+        report(
+                "n1",
+                Map.of(
+                        TARGET,
+                        "/t",
+                        SettingKey.BACKUP_KEEP,
+                        "2",
+                        SettingKey.BACKUP_DIRECTORY,
+                        "/mnt/n1",
+                        SettingKey.COMPACTION_RETENTION,
+                        "1h"));
+
+        assertThat(cluster.values()).containsOnlyKeys(TARGET.path());
+    }
+
+    @Test
+    void passphraseIsSharedWithoutAContinuousBackup() {
+        report("n1", Map.of(PASSPHRASE, "/etc/p"), PASSPHRASE);
+
+        assertThat(cluster.applyToScheduled(config(Map.of())).text(PASSPHRASE)).isEqualTo("/etc/p");
+    }
+
+    @Test
+    void noNodeMixesTheModeAndTheRetentionOfTwoConfigurations() {
+        SettingKey mode = SettingKey.COMPACTION_MODE;
+        SettingKey retention = SettingKey.COMPACTION_RETENTION;
+        List<Map<SettingKey, String>> choices = List.of(
+                Map.of(),
+                Map.of(retention, "8"),
+                Map.of(mode, "revision"),
+                Map.of(mode, "revision", retention, "9000"));
+        for (int seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed * 7919L);
+            seen.clear();
+            cluster = SharedSettings.NONE.after(
+                    null, SharedSettings.ownOf(config(choices.get(seed % 4)), Path.of("/data")), Set.of(), true);
+            for (int step = 0; step < 8; step++) {
+                Configuration used = report("n" + random.nextInt(3), choices.get(random.nextInt(4)));
+                assertThat(used.text(mode) + " " + used.text(retention))
+                        .as("seed %d", seed)
+                        .isIn("periodic 0", "periodic 8", "revision 0", "revision 9000");
+            }
+        }
     }
 }

@@ -1,0 +1,29 @@
+package io.quorlite.agent.sql.databases;
+
+import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.agent.support.progress.ProgressListener;
+import java.util.Locale;
+
+/** Reports the steps of a {@link Transfer} to a listener. */
+public record ImportProgress(ProgressListener lines) implements Transfer.Progress {
+    @Override
+    public void uploaded(long bytes, long totalBytes) {
+        lines.inProgress(
+                "copy",
+                bytes < totalBytes
+                        ? "uploading " + Sizes.format(bytes) + " / " + Sizes.format(totalBytes)
+                        : "the leader is checking and replicating " + Sizes.format(totalBytes),
+                bytes,
+                totalBytes);
+    }
+
+    @Override
+    public void copied(String table, long rows) {
+        lines.inProgress("copy", String.format(Locale.ROOT, "copying %s: %,d rows", table, rows), rows, 0);
+    }
+
+    @Override
+    public void compared(String table, long rows) {
+        lines.inProgress("compare", String.format(Locale.ROOT, "comparing %s: %,d rows", table, rows), rows, 0);
+    }
+}
