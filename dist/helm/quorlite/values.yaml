@@ -3,6 +3,10 @@
 # The number of members, 1 to 7. Change it with helm upgrade, not with kubectl scale.
 replicas: 3
 
+# Choose these at installation.
+fullnameOverride: "" # the name of the StatefulSet and the client Service; the release's name by default
+nameOverride: "" # the label app.kubernetes.io/name
+
 image:
   repository: localhost/quorlite
   tag: "" # the chart's appVersion by default
@@ -27,6 +31,23 @@ antiAffinity: preferred
 topologyKey: kubernetes.io/hostname
 nodeSelector: {}
 tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+
+service:
+  annotations: {}
+
+serviceAccount:
+  create: false
+  name: "" # with create, the StatefulSet's name by default
+  annotations: {} # such as eks.amazonaws.com/role-arn, for S3 without a Secret
+
+# Leaves the user and group IDs to the platform, as OpenShift's restricted policy requires. Otherwise they are 65532.
+openShift: false
+# Fields that replace the chart's own, for the pod and for the container.
+podSecurityContext: {}
+securityContext: {}
 
 disruptionBudget:
   enabled: true
@@ -45,9 +66,12 @@ backup:
   endpoint: "" # the URL of an S3-compatible server; Amazon S3 by default
   region: ""
   retention: 7d
+  bootstrap: "" # if all volumes are empty: restore (the default), the number of a timeline, or empty
   credentialsSecret: "" # a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
   passphraseSecret: "" # a Secret whose key passphrase encrypts the backup
 
 clusterDomain: cluster.local
 extraArgs: [] # flags of the etcd command
 extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

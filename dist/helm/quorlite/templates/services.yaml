@@ -1,7 +1,8 @@
+{{- $name := include "quorlite.name" . }}
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-peers
+  name: {{ $name }}-peers
   labels:
     {{- include "quorlite.selector" . | nindent 4 }}
     app.kubernetes.io/component: peers
@@ -17,9 +18,13 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{- include "quorlite.selector" . | nindent 4 }}
+  {{- with (.Values.service).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
+  sessionAffinity: ClientIP # all requests of an SQL transaction over HTTP must reach one member
   selector: {{- include "quorlite.selector" . | nindent 4 }}
   ports:
     - {name: client, port: 2379}
@@ -28,7 +33,7 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{- include "quorlite.selector" . | nindent 4 }}
 spec:
   podSelector:
@@ -45,7 +50,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels:
     {{- include "quorlite.selector" . | nindent 4 }}
     {{- with .Values.serviceMonitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
@@ -57,5 +62,5 @@ spec:
   endpoints:
     - port: metrics
       relabelings:
-        - {targetLabel: job, replacement: {{ printf "etcd-%s" .Release.Name | quote }}} # the alert rules select jobs with etcd in their name
+        - {targetLabel: job, replacement: {{ printf "etcd-%s" $name | quote }}} # the alert rules select jobs with etcd in their name
 {{- end }}

@@ -1,32 +1,41 @@
+{{- $name := include "quorlite.name" . }}
 {{- $scheme := include "quorlite.scheme" . }}
 {{- $peers := include "quorlite.peers" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{- include "quorlite.selector" . | nindent 4 }}
 spec:
-  serviceName: {{ .Release.Name }}-peers
+  serviceName: {{ $name }}-peers
   replicas: {{ int .Values.replicas }}
   podManagementPolicy: Parallel # one member alone never becomes ready
   selector:
     matchLabels: {{- include "quorlite.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "quorlite.selector" . | nindent 8 }}
+      labels: {{ toJson (merge (include "quorlite.selector" . | fromYaml) (.Values.podLabels | default dict)) }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
+      {{- with include "quorlite.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false # a Service named etcd would add ETCD_* variables
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch # otherwise every mount would make the member's private files group-readable
-        seccompProfile: {type: RuntimeDefault}
+      {{- /* Without OnRootMismatch, every mount would make the member's private files group-readable. */}}
+      {{- $pod := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+      {{- if not .Values.openShift }}
+      {{- $pod = merge $pod (dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532) }}
+      {{- end }}
+      securityContext: {{ include "quorlite.override" (list $pod .Values.podSecurityContext) }}
       {{- $term := dict "topologyKey" .Values.topologyKey "labelSelector" (dict "matchLabels" (include "quorlite.selector" . | fromYaml)) }}
       affinity:
         podAntiAffinity:
@@ -59,7 +68,7 @@ spec:
             - --{{ . }}client-cert-auth
             {{- end }}
             # A peer is identified by the members' name in its certificate. A new pod's address has no DNS record yet.
-            - --peer-cert-allowed-hostname={{ .Release.Name }}-0.{{ $peers }}
+            - --peer-cert-allowed-hostname={{ $name }}-0.{{ $peers }}
             - --peer-skip-client-san-verification
             {{- end }}
             {{- range .Values.extraArgs }}
@@ -74,6 +83,9 @@ spec:
             {{- if .target }}
             - {name: NODE_AGENT_BACKUP_CONTINUOUS_TARGET, value: {{ quote .target }}}
             - {name: NODE_AGENT_BACKUP_CONTINUOUS_RETENTION, value: {{ quote .retention }}}
+            {{- end }}
+            {{- if .bootstrap }}
+            - {name: NODE_AGENT_BACKUP_CONTINUOUS_BOOTSTRAP, value: {{ quote .bootstrap }}}
             {{- end }}
             {{- if .endpoint }}
             - {name: NODE_AGENT_BACKUP_S3_ENDPOINT, value: {{ quote .endpoint }}}
@@ -107,12 +119,12 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 15
           resources: {{ toJson .Values.resources }}
-          securityContext:
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
+          {{- $container := dict "readOnlyRootFilesystem" true "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL")) }}
+          securityContext: {{ include "quorlite.override" (list $container .Values.securityContext) }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/etcd}
+            - {name: tmp, mountPath: /tmp}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
             - {name: replicas, mountPath: /etc/quorlite/replicas, readOnly: true}
             {{- if .Values.tls.secretName }}
             - {name: tls, mountPath: /etc/quorlite/tls, readOnly: true}
@@ -121,7 +133,9 @@ spec:
             - {name: passphrase, mountPath: /etc/quorlite/backup, readOnly: true}
             {{- end }}
       volumes:
-        - {name: replicas, configMap: {name: {{ .Release.Name }}-replicas}}
+        - {name: tmp, emptyDir: {}}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+        - {name: replicas, configMap: {name: {{ $name }}-replicas}}
         {{- with .Values.tls.secretName }}
         - {name: tls, secret: {secretName: {{ quote . }}}}
         {{- end }}
@@ -143,7 +157,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{- include "quorlite.selector" . | nindent 4 }}
 spec:
   maxUnavailable: 1

@@ -1,9 +1,11 @@
 package io.quorlite.systemtests.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
+import io.quorlite.testing.s3.S3Server;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +112,47 @@ class KubeletIT {
             host.run("kubectl exec db-2 -- sh -c ': >data/force-new-cluster'; kubectl delete pod db-2");
             awaitVoters(host, 3);
             assertHasAllWrites(host, "db-0");
+        }
+    }
+
+    @Test
+    void chartComesBackFromItsBackupAfterTheLossOfAllVolumes() throws Exception {
+        assumeTrue(S3Server.program().isPresent(), S3Server.MISSING);
+        try (KubeletHost host = KubeletHost.boot(state)) {
+            host.init("");
+            host.run("add_volumes 6; make_certificate db; serve_s3 '"
+                    + S3Server.program().orElseThrow() + "'");
+            assertThat(host.attempt("helm template db " + CHART + " --set backup.taget=s3://backups/db")
+                            .err())
+                    .contains("taget");
+            host.run(
+                    "helm install shop " + CHART
+                            + " --wait --set replicas=1,tls.secretName=db-tls,resources.requests.cpu=50m,resources.requests.memory=384Mi"
+                            + ",fullnameOverride=db,serviceAccount.create=true,podAnnotations.team=shop,openShift=true,podSecurityContext.runAsUser=1000770000,podSecurityContext.fsGroup=1000770000"
+                            + ",backup.target=s3://backups/db,backup.endpoint=http://10.53.0.1:8333,backup.credentialsSecret=s3,backup.passphraseSecret=s3");
+            host.run("helm upgrade shop " + CHART + " --reuse-values --wait --set replicas=3");
+            awaitVoters(host, 3);
+
+            host.run("helm rollback shop 1");
+            host.await("kubectl logs db-0 | grep 'Scale back up to 3 replicas'");
+            host.run("helm rollback shop 2 --wait");
+            awaitVoters(host, 3);
+
+            host.run("""
+                    kubectl exec db-1 -- sh -ec 'etcdctl put /orders/1 real; etcdctl user add root:secret; etcdctl auth enable
+                      node-agent quota set /orders/ --keys 77; node-agent backup drill
+                      node-agent backup create -f s3://backups/one.db.zst; node-agent restore s3://backups/one.db.zst --dry-run'
+                    kubectl delete pvc --all --wait=false
+                    kubectl scale statefulset db --replicas=0
+                    kubectl wait pvc --all --for=delete --timeout=180s
+                    kubectl scale statefulset db --replicas=3
+                    """);
+
+            host.await("member db-2 --user root:secret get /orders/1 | grep real");
+            assertThat(host.run("kubectl logs db-0")).contains("restores the backup in s3://backups/db");
+            assertThat(host.attempt("member db-2 put /anonymous 1").all()).contains("permission denied");
+            assertThat(host.run("kubectl exec db-2 -- node-agent quota list")).contains("/orders/", "77");
+            host.run("kubectl exec db-2 -- node-agent backup drill");
         }
     }
 
