@@ -177,6 +177,7 @@ class ContinuousBackupTest {
             assertThat(fresh.stored()).isEqualTo(acknowledged);
             write(fresh, 10);
             awaitTimeline(fresh, 2);
+            awaitUploaded(fresh);
             assertThat(fresh.status()
                             .getAsJsonObject("continuousBackup")
                             .get("settings")
@@ -188,6 +189,9 @@ class ContinuousBackupTest {
                             .out())
                     .contains("continues as a new timeline");
             awaitTimeline(fresh, 3);
+            long raised = fresh.status().get("revision").getAsLong();
+            assertThat(acknowledged.values()).allMatch(revision -> revision < raised);
+            awaitUploaded(fresh, raised);
             assertThat(fresh.ok(
                                     "backup",
                                     "verify",
@@ -207,7 +211,6 @@ class ContinuousBackupTest {
             JsonObject backup = node.status().getAsJsonObject("continuousBackup");
             return backup != null && backup.get("timeline").getAsInt() == timeline;
         });
-        awaitUploaded(node);
     }
 
     private void killDuringSlowUpload(AgentNode node, FaultyRelay relay) throws Exception {
@@ -244,7 +247,10 @@ class ContinuousBackupTest {
     }
 
     private void awaitUploaded(AgentNode node) throws Exception {
-        long revision = acknowledged.values().stream().max(Long::compare).orElseThrow();
+        awaitUploaded(node, acknowledged.values().stream().max(Long::compare).orElseThrow());
+    }
+
+    private static void awaitUploaded(AgentNode node, long revision) throws Exception {
         Waiting.until("the upload of revision " + revision, LIMIT, () -> {
             JsonObject backup = node.status().getAsJsonObject("continuousBackup");
             return backup != null && backup.get("revision").getAsLong() == revision && !backup.has("failure");

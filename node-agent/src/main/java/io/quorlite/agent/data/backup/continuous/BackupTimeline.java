@@ -247,7 +247,7 @@ record BackupTimeline(BackupTarget target, int number) {
         return names(OUTLIVED_BY, 0).stream().map(name -> (int) indexOf(name)).toList();
     }
 
-    /** Returns whether a cluster has begun this timeline, and nobody has deleted it. */
+    /** Returns whether this timeline has been begun and has not been deleted. */
     boolean exists() throws IOException {
         return target.find(key(TargetMarker.NAME)).isPresent() || !bases().isEmpty();
     }
