@@ -70,7 +70,10 @@ final class Pruner {
                 .filter(base -> base.lastIndex() <= expiredIndex)
                 .reduce(all.get(0), (older, newer) -> newer);
         deleteBefore(timeline, all, first.lastIndex());
-        if (expiredIndex > 0 && timeline.number() > 1) {
+        if (timeline.number() > 1
+                && progress.knownUpkeep()
+                        .supersedesOlderTimelines(
+                                context.runningMillis(), context.settings().retention())) {
             deleteOlderTimelines(timeline);
         }
         Instant abandoned = Instant.now().minus(UPLOAD_AGE_MAX);

@@ -88,11 +88,12 @@ public record UploadState(
                             former.latestMillis,
                             former.revision,
                             former.upkeep)
-                    : new Progress(targetId, index, index, null, null, 0, 0, 0, new Upkeep(timeline, 0, List.of()));
+                    : new Progress(
+                            targetId, index, index, null, null, 0, 0, 0, new Upkeep(timeline, 0, List.of(), null));
         }
 
         Upkeep knownUpkeep() {
-            return upkeep == null ? new Upkeep(1, 0, List.of()) : upkeep;
+            return upkeep == null ? new Upkeep(1, 0, List.of(), null) : upkeep;
         }
 
         Progress withUpkeep(Upkeep changed) {
@@ -214,6 +215,15 @@ public record UploadState(
         UploadState state =
                 of(records.stream().filter(one -> one.name().equals(RECORD)).findFirst());
         return state == null ? null : state.history;
+    }
+
+    /** Returns the number of the timeline to which a cluster with these system records has uploaded, or 0. */
+    public static int timelineIn(List<SystemRecord> records) {
+        UploadState state =
+                of(records.stream().filter(one -> one.name().equals(RECORD)).findFirst());
+        return state == null || state.progress == null
+                ? 0
+                : state.progress.knownUpkeep().timeline();
     }
 
     /** Decodes the state, or returns null if the record is missing or unreadable. */
