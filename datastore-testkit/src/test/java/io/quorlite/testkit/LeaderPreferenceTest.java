@@ -97,6 +97,8 @@ class LeaderPreferenceTest {
         a.store()
                 .grantLease(UpgradeLease.ID, 6 * UpgradeLease.NODES_MAX + index)
                 .join();
+        b.store().checkLinearizable().join();
+        TimeUnit.SECONDS.sleep(1); // a member rereads the lease five times a second
         a.store().transferLeadership(id(arbiter)).join();
         a.kill();
         awaitLeader(arbiter);
