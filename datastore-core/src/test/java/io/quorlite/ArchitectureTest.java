@@ -55,10 +55,10 @@ class ArchitectureTest {
             membership.roles:
             storage.bundle:
             storage.files:
-            storage.sqlite:
+            storage.sqlite:    storage.files
             storage.disk:      storage.sqlite
             storage.directory: command kvstore.. mvcc raft.. sql.storage storage.. system
-            kvstore..:         auth lease mvcc statemachine storage.bundle storage.sqlite system
+            kvstore..:         auth lease mvcc statemachine storage.bundle storage.files storage.sqlite system
             raft..:            membership.roles metrics storage.files
             raft.jraft:        raft.transport
             raft.transport:    metrics
@@ -72,7 +72,7 @@ class ArchitectureTest {
             sql.legacy:        command sql.common sql.function sql.pages sql.statement storage.sqlite
             sql.write:         command sql.common sql.function sql.legacy sql.pages sql.statement storage.sqlite
             sql.session:       command sql.common sql.statement sql.write storage.sqlite
-            sql.storage:       command sql.common sql.function sql.legacy sql.pages sql.session sql.statement sql.write storage.sqlite
+            sql.storage:       command sql.common sql.function sql.legacy sql.pages sql.session sql.statement sql.write storage.sqlite storage.files
             """;
 
     private static final DescribedPredicate<JavaClass> MAP_OR_SET =
@@ -248,6 +248,38 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "org.sqlite..");
+
+    /** Classes that write only temporary files, caches or output for the user. */
+    private static final String WRITE_NO_STATE = """
+            BareEtcdDatabase EncryptedBackup ChangeReplay SavedIndex BlockFile SnapshotStagingFile FileUpload
+            DirectoryLock NativeLibraries StoppedDatabase DatabaseImage WalFrames SyncedEnd PinnedSnapshot OfferedSnapshot
+            CommitGroupFile SpaceReserve
+            """;
+
+    /** Classes with their own order of syncs, mostly for files that are too large to replace as a whole. */
+    private static final String SYNC_THEMSELVES = """
+            DurableFile BackupFiles StagedBackup LocalDisk PageStore PositionalFile RollbackCopy DatabaseFiles
+            DatabaseCopies SqliteDatabase ChecksumTrailer EtcdHash PageOutput Bundle BundleWriter IncrementalSync
+            """;
+
+    /** Other code changes files through {@code DurableFile}, so that a power cut cannot leave them empty or missing. */
+    @ArchTest
+    static final ArchRule stateIsWrittenOnlyThroughDurableFile = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.quorlite.testing..")
+            .and()
+            .haveNameNotMatching(".*\\.("
+                    + String.join(
+                            "|",
+                            (WRITE_NO_STATE + " " + SYNC_THEMSELVES).strip().split("\\s+")) + ")(\\$.*)?")
+            .should()
+            .accessTargetWhere(
+                    DescribedPredicate.describe(
+                            "a file is written",
+                            access -> access.getTarget()
+                                    .getFullName()
+                                    .matches(
+                                            "java.nio.file.Files.(write|copy|move|newOutputStream|newBufferedWriter|create(File|Director)).*|java.nio.file.StandardOpenOption.(WRITE|APPEND)|java.io.(FileOutputStream|FileWriter|RandomAccessFile).<init>\\((?!java.io.FileDescriptor).*")));
 
     @ArchTest
     static final ArchRule everyPackageIsNullMarked = classes().should(have(HAS_NULL_MARKED_PACKAGE));

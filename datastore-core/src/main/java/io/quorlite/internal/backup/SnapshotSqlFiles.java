@@ -127,7 +127,9 @@ final class SnapshotSqlFiles implements Closeable {
     SortedMap<Long, Long> detach() throws IOException {
         TreeMap<Long, Long> commitGroupCounts = new TreeMap<>();
         for (Map.Entry<Long, Path> each : files.entrySet()) {
-            commitGroupCounts.put(each.getKey(), SqlFile.detach(each.getValue()));
+            commitGroupCounts.put(
+                    each.getKey(),
+                    temporary ? SqlFile.detach(each.getValue()) : SqlFile.detachDurably(each.getValue()));
         }
         return commitGroupCounts;
     }

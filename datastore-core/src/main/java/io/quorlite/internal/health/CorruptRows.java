@@ -31,7 +31,7 @@ public final class CorruptRows {
             last = found;
             log.error(
                     "{}: {}. Reads of the corrupt data fail; all other data is still served. To recover it,"
-                            + " restore a backup: node-agent restore FILE",
+                            + " stop the node and run node-agent recover salvage, or node-agent restore FILE",
                     name,
                     found);
         }

@@ -2,12 +2,10 @@ package io.quorlite.internal.kvstore;
 
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.table.Checksum;
-import io.quorlite.internal.kvstore.table.HeadScan;
 import io.quorlite.internal.kvstore.table.HistoryRowReader;
 import io.quorlite.internal.kvstore.table.MetaTable;
 import io.quorlite.internal.kvstore.table.PositionRow;
 import io.quorlite.internal.kvstore.table.RecordSum;
-import io.quorlite.internal.kvstore.table.SqliteLeases;
 import io.quorlite.internal.kvstore.table.SqliteRecords;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
@@ -62,7 +60,7 @@ public final class ClusterReassignment {
 
     private static StorePosition reassign(SQLiteConnection connection, long clusterId) throws SQLException {
         PositionRow meta = MetaTable.read(connection);
-        verify(connection, meta);
+        RecordSum.verifyHeads(connection, meta);
         if (meta.clusterId() != clusterId) {
             meta = meta.ofCluster(clusterId);
             try (PreparedStatement write = MetaTable.prepareWrite(connection)) {
@@ -127,14 +125,5 @@ public final class ClusterReassignment {
         } catch (SQLException e) {
             throw StorageException.of("updating the commit group counts of the SQL databases in " + file, e);
         }
-    }
-
-    private static void verify(SQLiteConnection connection, PositionRow meta) throws SQLException {
-        RecordSum sum = new RecordSum();
-        HeadScan.visit(
-                connection, (packed, key, createRevision, version, lease, valueLength, checksum) -> sum.add(checksum));
-        SqliteLeases.load(connection, sum);
-        SqliteRecords.load(connection, sum);
-        sum.verify(meta);
     }
 }

@@ -242,7 +242,7 @@ public final class SqliteStore implements Store {
         } catch (SQLException e) {
             savedKeys.abandon();
             database.abandon();
-            throw StorageException.of("loading " + file, e);
+            throw StorageException.ofOpening(file, e);
         } catch (RuntimeException e) {
             savedKeys.abandon();
             database.abandon();

@@ -45,9 +45,11 @@ final class ChangeWriter {
 
     OpResult.Put put(Op.Put op, ResultMemory.Budget budget) {
         boolean prevKv = op.prevKv() && !budget.isDiscarded();
-        KeyValue before = prevKv || op.ignoreValue() || op.ignoreLease() ? keys.get(op.key(), KeySpace.LATEST) : null;
+        KeyValue before = op.ignoreValue()
+                ? keys.get(op.key(), KeySpace.LATEST)
+                : prevKv ? budget.read(() -> keys.get(op.key(), KeySpace.LATEST)) : null;
         Bytes value = op.ignoreValue() ? existing(before, op).value() : op.value();
-        long lease = op.ignoreLease() ? existing(before, op).lease() : op.lease();
+        long lease = op.ignoreLease() ? leases.leaseOf(op.key()) : op.lease();
         KeyState state = keys.latest(op.key());
         Revision revision = nextRevision();
         append(revision, put(op.key(), value, lease, state, revision.main()));
@@ -61,16 +63,14 @@ final class ChangeWriter {
             // the in-memory index shows that the key does not exist
             return new OpResult.DeleteRange(revision(), 0, List.of());
         }
-        boolean prevKv = op.prevKv() && !budget.isDiscarded();
-        List<Bytes> keysToDelete = new ArrayList<>(1);
+        List<Bytes> keysToDelete = keys.latestKeys(range);
         List<KeyValue> previous = new ArrayList<>(0);
-        keys.scan(range, KeySpace.LATEST, prevKv, kv -> {
-            keysToDelete.add(kv.key());
-            if (prevKv && fits(kv, budget)) {
-                previous.add(kv);
-            }
-            return true;
-        });
+        if (op.prevKv()) {
+            var unused = budget.read(() -> {
+                keys.scan(range, KeySpace.LATEST, true, kv -> fits(kv, budget) && previous.add(kv));
+                return previous;
+            });
+        }
         keysToDelete.forEach(this::delete);
         return new OpResult.DeleteRange(revision(), keysToDelete.size(), previous);
     }

@@ -4,6 +4,8 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.RowView;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,13 @@ public interface KeySpace {
      * disk I/O. Writer thread only.
      */
     @Nullable KeyState latest(Bytes key);
+
+    /** Returns the keys in {@code range} that exist now, in key order. Writer thread only. */
+    default List<Bytes> latestKeys(KeyRange range) {
+        List<Bytes> found = new ArrayList<>(1);
+        scan(range, LATEST, false, kv -> found.add(kv.key()));
+        return found;
+    }
 
     /**
      * Appends a version or tombstone at {@code revision}, which must be greater than all earlier revisions. Writer

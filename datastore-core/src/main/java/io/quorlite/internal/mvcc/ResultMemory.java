@@ -1,6 +1,9 @@
 package io.quorlite.internal.mvcc;
 
 import io.quorlite.mvcc.RowView;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A shared heap limit for the results of concurrent requests. Thread-safe. */
 public final class ResultMemory {
@@ -63,8 +66,37 @@ public final class ResultMemory {
         private long used;
         private long reserved;
         private boolean discarded;
+        private Predicate<RuntimeException> tolerable = failure -> false;
+        private @Nullable RuntimeException readFailure;
 
         private Budget() {}
+
+        /** Selects the read errors that cost a write only its result, and returns this budget. */
+        public Budget tolerating(Predicate<RuntimeException> errors) {
+            tolerable = errors;
+            return this;
+        }
+
+        /** Returns the read error for which the result was discarded, or null. */
+        public @Nullable RuntimeException readFailure() {
+            return readFailure;
+        }
+
+        /** Runs a read that only a write's result needs. Returns null if the result is discarded. */
+        <T> @Nullable T read(Supplier<@Nullable T> read) {
+            try {
+                return discarded ? null : read.get();
+            } catch (ExceededException e) {
+                return null;
+            } catch (RuntimeException e) {
+                if (!tolerable.test(e)) {
+                    throw e;
+                }
+                readFailure = e;
+                discarded = true;
+                return null;
+            }
+        }
 
         /**
          * Returns whether the request's result omits its key-value pairs, because they exceeded the memory limit or no

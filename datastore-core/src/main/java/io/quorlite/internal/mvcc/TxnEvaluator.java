@@ -142,12 +142,8 @@ public final class TxnEvaluator {
     }
 
     private RangeResult range(Op.Range range, long revision, ResultMemory.Budget budget) {
-        RangeResult empty = new RangeResult(revision, List.of(), 0, false);
-        try {
-            return budget.isDiscarded() ? empty : RangeEvaluator.range(keys, range, revision, KeySpace.LATEST, budget);
-        } catch (ResultMemory.ExceededException e) {
-            return empty;
-        }
+        RangeResult result = budget.read(() -> RangeEvaluator.range(keys, range, revision, KeySpace.LATEST, budget));
+        return result == null ? new RangeResult(revision, List.of(), 0, false) : result;
     }
 
     private static TxnResult read(KeySpace keys, Txn txn, TxnPath path, long current, ResultMemory.Budget budget) {

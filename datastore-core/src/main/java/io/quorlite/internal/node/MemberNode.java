@@ -48,6 +48,7 @@ import io.quorlite.internal.watch.WatchLimits;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
 import io.quorlite.members.VersionSkewException;
+import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.replication.Replication;
@@ -106,6 +107,19 @@ public final class MemberNode implements AutoCloseable {
     public static MemberNode open(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment)
             throws IOException {
         SqliteVersion.requireSupported();
+        try {
+            return openOnce(config, factory, environment);
+        } catch (IOException e) {
+            if (e instanceof CorruptLogException corrupt && CorruptStart.repair(config, corrupt)) {
+                return openOnce(config, factory, environment);
+            }
+            CorruptStart.addRemedy(config, e);
+            throw e;
+        }
+    }
+
+    private static MemberNode openOnce(
+            DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment) throws IOException {
         OpenedParts opened = new OpenedParts();
         try {
             MemberNode node = new MemberNode(config, factory, environment, opened);
@@ -305,6 +319,7 @@ public final class MemberNode implements AutoCloseable {
         MemberCandidacy candidacy = new MemberCandidacy(this);
         logParts.replication().publishCandidacy(candidacy::current);
         logParts.replication().start(replica);
+        directory.keepSpareIdentity();
         integrity.awaitIntact();
         records.listen(group.roleKeeper()::wake);
         records.listen(versionKeeper::changed);

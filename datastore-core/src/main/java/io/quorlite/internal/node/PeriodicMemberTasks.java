@@ -14,6 +14,7 @@ import io.quorlite.internal.membership.VersionKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
 import io.quorlite.internal.sql.replication.SqlRebuild;
 import io.quorlite.internal.sql.routing.LeaderSessions;
+import io.quorlite.internal.sql.storage.SqlScrub;
 import io.quorlite.members.Alarm;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -93,6 +94,7 @@ final class PeriodicMemberTasks {
         schedule.every(Scrub.TICK_MILLIS, node.integrity().scrub()::tick);
         schedule.every(STALLED_DOWNLOADS_MILLIS, node.backups().calls()::closeStalledDownloads);
         schedule.every(STALLED_DOWNLOADS_MILLIS, sql.exports()::closeStalledDownloads);
+        schedule.every(SqlScrub.TICK_MILLIS, sql.scrub()::tick);
         schedule.every(SqlRebuild.TICK_MILLIS, sql.rebuild()::tick);
         schedule.every(AuthTokens.SWEEP_MILLIS, tokens::sweep);
         schedule.every(IDLE_SQL_MILLIS, sql.replicas()::closeIdle);

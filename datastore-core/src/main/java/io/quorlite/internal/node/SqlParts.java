@@ -23,6 +23,7 @@ import io.quorlite.internal.sql.routing.LeaderSqlTransport;
 import io.quorlite.internal.sql.routing.ReplicaExportGuard;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
+import io.quorlite.internal.sql.storage.SqlScrub;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.members.ClusterVersion;
 import java.util.function.LongSupplier;
@@ -47,7 +48,8 @@ public record SqlParts(
         LeaderSessions leaderSessions,
         SqlExports exports,
         StoreSnapshots snapshots,
-        SqlRebuild rebuild) {
+        SqlRebuild rebuild,
+        SqlScrub scrub) {
     static SqlParts of(
             DatastoreConfig config,
             DataDirectory directory,
@@ -97,7 +99,8 @@ public record SqlParts(
                 new LeaderSessions(log.replication(), (id, create) -> sessions.leaderSource(id)),
                 exports,
                 new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
-                new SqlRebuild(config.name(), state, log.applied(), log.replication(), all, threads.sql()));
+                new SqlRebuild(config.name(), state, log.applied(), log.replication(), all, threads.sql()),
+                all.newScrub());
     }
 
     private static SqlExtensions extensions(SqlOptions options) {

@@ -202,8 +202,8 @@ public final class StoreReplica implements Replica, LiveSnapshots {
         Iterator<CommittedEntry> fresh =
                 entries.stream().filter(entry -> entry.index() > known).iterator();
         while (fresh.hasNext()) {
-            ApplyBatch batch =
-                    new ApplyBatch(fresh, proposer::isOwn, hub, metrics, integrity.trail(), heap.resultBytes());
+            ApplyBatch batch = new ApplyBatch(
+                    fresh, proposer::isOwn, hub, metrics, integrity.trail(), heap.resultBytes(), integrity::tolerates);
             long begunNanos = System.nanoTime();
             proposer.applying(begunNanos);
             state.write(batch);

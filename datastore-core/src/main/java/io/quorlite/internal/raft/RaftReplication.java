@@ -4,6 +4,7 @@ import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
+import io.quorlite.internal.raft.log.SyncedEnd;
 import io.quorlite.internal.raft.log.VoteStore;
 import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.membership.Incarnations;
@@ -17,7 +18,6 @@ import io.quorlite.internal.raft.transport.AddressBook;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * directory/log           log segments
- * directory/vote          term and vote
+ * directory/vote          term and vote * directory/end           {@link SyncedEnd}
  * directory/snapshot      {@link SnapshotRecord}
  * directory/members       {@link MemberRegistry}
  * directory/moves         addresses that were changed while the member was stopped
@@ -155,7 +155,8 @@ public final class RaftReplication implements Replication {
             segments = SegmentedLogStorage.open(
                     environment.disk(), config.directory().resolve("log"), logOptions(), failures::fatal);
             boolean alone = !config.networked() || isOnlyVoter(segments.recoveredConfiguration(), record);
-            requireMatchingLog(replica, segments.getLastLogIndex(), recordIndex, votes.getTerm(), alone);
+            SyncedEnd end = new SyncedEnd(config.directory());
+            new RaftFileCheck(config, segments, record, alone).run(replica.appliedIndex(), votes.getTerm(), end.read());
             AddressBook book = new AddressBook();
             MemberRegistry registry = MemberRegistry.open(
                     config.directory().resolve("members"), book, announced(config), config.initialMembers());
@@ -175,7 +176,7 @@ public final class RaftReplication implements Replication {
                     replica,
                     failures,
                     votes,
-                    new ObservedLogStorage(segments, recordIndex, replica.appliedIndex(), replica.completeIndex()),
+                    new ObservedLogStorage(segments, end, recordIndex, replica.appliedIndex(), replica.completeIndex()),
                     segments,
                     record,
                     registry,
@@ -197,8 +198,8 @@ public final class RaftReplication implements Replication {
     }
 
     private void prepareDirectories() throws IOException {
-        Files.createDirectories(config.directory());
-        Files.createDirectories(config.staging());
+        DurableFile.createDirectories(config.directory());
+        DurableFile.createDirectories(config.staging());
         // an interrupted snapshot download resumes from this file
         deleteAllBut(SnapshotStagingFile.NAME, config.staging());
         Path former = config.directory().resolve("staging"); // the staging directory of release 0.1
@@ -221,33 +222,6 @@ public final class RaftReplication implements Replication {
 
     private LogOptions logOptions() {
         return LogOptions.DEFAULT.withSegmentBytes((int) Math.min(config.logSegmentBytes(), 1 << 30));
-    }
-
-    /**
-     * Checks that the database and the log belong together. Fails if the database lacks entries that the log has
-     * compacted, or if the log has lost entries and possibly votes.
-     *
-     * <p>If the cluster has other voters, the database's applied index may be slightly beyond the end of the log (see
-     * {@link LostLogTailPolicy}). For a sole voter that is an error.
-     */
-    private void requireMatchingLog(Replica replica, long lastIndex, long recordIndex, long term, boolean alone)
-            throws CorruptLogException {
-        long applied = replica.appliedIndex();
-        if (applied < recordIndex) {
-            throw new CorruptLogException(
-                    "the database has applied index " + applied + ", but the Raft log is compacted up to index "
-                            + recordIndex + ": the database was replaced or lost; rebuild this member from its peers");
-        }
-        boolean lostVotes = config.networked() && term == 0;
-        if (applied > 0 && (lostVotes || (alone && applied > Math.max(lastIndex, recordIndex)))) {
-            throw new CorruptLogException(
-                    "the database has applied index " + applied + ", but the Raft log ends at index " + lastIndex
-                            + " in term " + term + ": the log was replaced or lost; "
-                            + (alone
-                                    ? "no other voter has a copy of it. To continue with the data in the database, run:"
-                                            + " node-agent recover force-single"
-                                    : "rebuild this member from its peers"));
-        }
     }
 
     /** Returns whether this member is the only voter in its newest configuration. */

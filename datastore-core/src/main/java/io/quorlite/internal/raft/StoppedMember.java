@@ -5,11 +5,13 @@ import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.ReadOnlyDisk;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
+import io.quorlite.internal.raft.log.SyncedEnd;
 import io.quorlite.internal.raft.log.VoteStore;
 import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.snapshot.SnapshotRecord;
 import io.quorlite.internal.raft.transport.AddressBook;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.sofajraft.conf.Configuration;
@@ -149,6 +151,7 @@ public final class StoppedMember {
                 SnapshotRecord.write(directory.resolve("snapshot"), record(appliedIndex, appliedTerm, List.of(self)));
                 require(opened.log.reset(appliedIndex + 1), failure);
             }
+            DurableFile.delete(directory.resolve(SyncedEnd.FILE));
             MemberRegistry registry = registry();
             byte[] removal = registry.entryOfSurvivor(self);
             long next = opened.log.getLastLogIndex() + 1;

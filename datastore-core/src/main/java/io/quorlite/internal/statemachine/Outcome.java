@@ -17,6 +17,7 @@ import java.util.List;
 public sealed interface Outcome
         permits Outcome.Written,
                 Outcome.ResultDropped,
+                Outcome.ResultCorrupt,
                 Outcome.LeaseGranted,
                 Outcome.LeaseRevoked,
                 Outcome.LeasesCheckpointed,
@@ -43,6 +44,11 @@ public sealed interface Outcome
      * received the request. The waiting client gets this instead of {@link Written}.
      */
     record ResultDropped(long revision, boolean succeeded) implements Outcome {}
+
+    /** The outcome of a transaction that was applied, but whose result would contain a corrupt row.
+     *
+     * @param changed whether the transaction has changed any key */
+    record ResultCorrupt(long revision, boolean changed, String problem) implements Outcome {}
 
     record LeaseGranted(Lease lease) implements Outcome {}
 

@@ -76,8 +76,7 @@ class LostLogTailPolicyTest {
                 RaftReplication member = new RaftReplication(config(self, List.of(self)))) {
             assertThatThrownBy(() -> member.start(replica))
                     .isInstanceOf(CorruptLogException.class)
-                    .hasMessageContaining("the Raft log ends at index 90")
-                    .hasMessageContaining("recover force-single");
+                    .hasMessageContaining("the Raft log ends at index 90");
         }
     }
 

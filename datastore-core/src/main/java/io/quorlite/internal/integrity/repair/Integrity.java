@@ -173,11 +173,16 @@ public final class Integrity implements AutoCloseable {
     }
 
     private void checkFailed(Throwable thrown) {
-        if (!(isOnlyVoter()
-                && thrown instanceof CorruptDatabaseException corruption
-                && corruptRows.isTolerable(corruption))) {
+        if (!tolerates(thrown)) {
             failure.accept(thrown);
         }
+    }
+
+    /** Returns whether {@code thrown} reports a corrupt row with which the only voter keeps serving, and records that row. */
+    public boolean tolerates(Throwable thrown) {
+        return thrown instanceof CorruptDatabaseException corruption
+                && isOnlyVoter()
+                && corruptRows.isTolerable(corruption);
     }
 
     /**

@@ -14,11 +14,14 @@ import io.quorlite.internal.mvcc.ResultMemory;
 import io.quorlite.internal.statemachine.KvStateMachine;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.watch.WatchHub;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
 import io.quorlite.replication.CommittedEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A batch of committed entries that are applied in one database transaction, with their outcomes.
@@ -40,6 +43,7 @@ public final class ApplyBatch implements StoreState.Batch {
     private final ApplyMetrics metrics;
     private final HashTrail trail;
     private final long resultBytesMax;
+    private final Predicate<RuntimeException> tolerable;
     private final List<EntryResults> entryResults = new ArrayList<>();
     private final List<Outcome> nonWriteOutcomes = new ArrayList<>();
     private final List<Command> foreignWrites = new ArrayList<>();
@@ -58,6 +62,7 @@ public final class ApplyBatch implements StoreState.Batch {
      *     discarded immediately
      * @param trail records the hashes of the member's data after each entry, for divergence detection
      * @param resultBytesMax the heap limit for the results of one entry
+     * @param tolerable selects the read errors that cost only a result or an event's previous value
      */
     public ApplyBatch(
             Iterator<CommittedEntry> entries,
@@ -65,7 +70,9 @@ public final class ApplyBatch implements StoreState.Batch {
             WatchHub hub,
             ApplyMetrics metrics,
             HashTrail trail,
-            long resultBytesMax) {
+            long resultBytesMax,
+            Predicate<RuntimeException> tolerable) {
+        this.tolerable = tolerable;
         this.entries = entries;
         this.awaited = awaited;
         this.hub = hub;
@@ -89,7 +96,7 @@ public final class ApplyBatch implements StoreState.Batch {
     @Override
     public void write(Store store, KvStateMachine machine) {
         long sqlChanges = machine.sqlChanges();
-        EventBatch events = new EventBatch(store::previous);
+        EventBatch events = new EventBatch((key, main) -> previous(store, key, main));
         store.begin();
         CommittedEntry entry;
         do {
@@ -110,6 +117,18 @@ public final class ApplyBatch implements StoreState.Batch {
         });
     }
 
+    /** Returns a key's previous version for a watch. A corrupt version is omitted, as a compacted one is. */
+    private @Nullable KeyValue previous(Store store, Bytes key, long main) {
+        try {
+            return store.previous(key, main);
+        } catch (RuntimeException e) {
+            if (!tolerable.test(e)) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
     private void apply(CommittedEntry entry, KvStateMachine machine, EventBatch events) {
         List<Proposal> proposals = entry.data().length == 0 ? List.of() : CommandCodec.decode(entry.data());
         List<Proposal> awaitedProposals = new ArrayList<>();
@@ -117,7 +136,7 @@ public final class ApplyBatch implements StoreState.Batch {
         ResultMemory memory = new ResultMemory(resultBytesMax);
         for (Proposal proposal : proposals) {
             boolean isAwaited = awaited.test(proposal.id());
-            ResultMemory.Budget budget = isAwaited ? memory.open() : ResultMemory.discarding();
+            ResultMemory.Budget budget = isAwaited ? memory.open().tolerating(tolerable) : ResultMemory.discarding();
             Outcome outcome = machine.apply(proposal.command(), entry.term(), budget);
             metrics.applied(outcome);
             events.add(outcome.events());
@@ -135,8 +154,15 @@ public final class ApplyBatch implements StoreState.Batch {
                 Outcome result = outcome;
                 if (budget.isDiscarded() && outcome instanceof Outcome.Written written) {
                     budget.close();
-                    result = new Outcome.ResultDropped(
-                            written.result().revision(), written.result().succeeded());
+                    RuntimeException failure = budget.readFailure();
+                    result = failure != null
+                            ? new Outcome.ResultCorrupt(
+                                    written.result().revision(),
+                                    !written.events().isEmpty(),
+                                    String.valueOf(failure.getMessage()))
+                            : new Outcome.ResultDropped(
+                                    written.result().revision(),
+                                    written.result().succeeded());
                 }
                 awaitedProposals.add(proposal);
                 results.add(result);

@@ -16,6 +16,7 @@ import io.quorlite.internal.mvcc.KeySpace;
 import io.quorlite.internal.mvcc.RangeEvaluator;
 import io.quorlite.internal.mvcc.ResultMemory;
 import io.quorlite.internal.mvcc.TxnEvaluator;
+import io.quorlite.internal.mvcc.TxnFootprint;
 import io.quorlite.internal.mvcc.TxnValidator;
 import io.quorlite.internal.support.RequestLoop;
 import io.quorlite.internal.support.RequestPhases;
@@ -28,6 +29,7 @@ import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.RangeSink;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -153,6 +155,23 @@ public final class ReadPath {
                 ReadLevel.SERIALIZABLE,
                 () -> true,
                 keys -> evaluate(keys, txn, caller).revision());
+    }
+
+    /** Verifies the checksums of rows that a write depends on. The future is complete at once if they are cached. */
+    public CompletableFuture<Boolean> verify(List<TxnFootprint.Input> inputs) {
+        Function<KeySpace, Boolean> scan = keys -> {
+            inputs.forEach(input -> keys.scan(input.range(), keys.currentRevision(), input.values(), row -> true));
+            return true;
+        };
+        try {
+            if (inputs.stream().allMatch(input -> input.range().single())
+                    && state.tryUse(store -> store.readInMemory(scan)) != null) {
+                return CompletableFuture.completedFuture(true);
+            }
+        } catch (DatastoreException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return read(ReadLevel.SERIALIZABLE, threads::reads, () -> state.use(store -> store.read(scan)));
     }
 
     private TxnResult evaluate(KeySpace keys, Txn txn, Caller caller) {

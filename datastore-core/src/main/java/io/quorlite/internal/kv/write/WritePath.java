@@ -55,6 +55,7 @@ public final class WritePath {
     private final StoreState state;
     private final ReadPath reads;
     private final CompactionClaims claims;
+    private final VerifiedInputs inputs;
     private final CompactionSweep sweep;
     private final DatastoreConfig config;
     private final HealthParts health;
@@ -74,6 +75,7 @@ public final class WritePath {
         this.reads = reads;
         this.claims = new CompactionClaims(nanoClock);
         this.sweep = sweep;
+        this.inputs = new VerifiedInputs(() -> !log.replication().canFetchDatabase(), reads::verify);
         this.config = config;
         this.health = health;
     }
@@ -223,7 +225,7 @@ public final class WritePath {
         CompletableFuture<T> result = new CompletableFuture<>();
         health.disk().writeStarted(growth);
         health.index().reserve(indexGrowth);
-        commands.propose(caller, command).whenComplete((outcome, failure) -> {
+        inputs.admit(command, () -> commands.propose(caller, command)).whenComplete((outcome, failure) -> {
             health.disk().answered(growth);
             health.index().release(indexGrowth);
             if (failure != null) {
@@ -232,6 +234,8 @@ public final class WritePath {
                 result.completeExceptionally(ExceptionMapper.ofMvcc(refused.reason()));
             } else if (outcome instanceof Outcome.ResultDropped dropped) {
                 result.completeExceptionally(resultDropped(dropped));
+            } else if (outcome instanceof Outcome.ResultCorrupt corrupt) {
+                result.completeExceptionally(resultCorrupt(corrupt));
             } else if (outcome instanceof Outcome.Denied denied) {
                 result.completeExceptionally(denied.reason());
             } else {
@@ -239,6 +243,15 @@ public final class WritePath {
             }
         });
         return result;
+    }
+
+    private static DatastoreException resultCorrupt(Outcome.ResultCorrupt corrupt) {
+        return corrupt.changed()
+                ? new DatastoreException(
+                        Kind.OUTCOME_UNKNOWN,
+                        "the request was committed at revision " + corrupt.revision()
+                                + ", but its result cannot be read: " + corrupt.problem() + "; do not retry it")
+                : new DatastoreException(Kind.CORRUPT, corrupt.problem());
     }
 
     private DatastoreException resultDropped(Outcome.ResultDropped dropped) {

@@ -2,6 +2,7 @@ package io.quorlite.internal.kvstore.file;
 
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.bundle.CorruptBundleException;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.system.DatabaseBackup;
@@ -50,7 +51,7 @@ public final class AppendedDatabases {
         if (bundle.parts().isEmpty()) {
             return false;
         }
-        Files.createDirectories(directory);
+        DurableFile.createDirectories(directory);
         DatabaseFiles.syncDirectory(directory);
         Path any = DatabaseFiles.sqlFile(directory, 0);
         bundle.unpack(file, id -> DatabaseFiles.sqlFile(directory, Long.parseUnsignedLong(id, 16) + shift), () -> {});

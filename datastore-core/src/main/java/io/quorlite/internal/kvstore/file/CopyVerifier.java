@@ -1,20 +1,15 @@
 package io.quorlite.internal.kvstore.file;
 
 import io.quorlite.internal.kvstore.table.HeadScan;
-import io.quorlite.internal.kvstore.table.HistoryRowReader;
 import io.quorlite.internal.kvstore.table.MetaTable;
 import io.quorlite.internal.kvstore.table.RecordSum;
 import io.quorlite.internal.kvstore.table.Schema;
-import io.quorlite.internal.kvstore.table.SqliteLeases;
-import io.quorlite.internal.kvstore.table.SqliteRecords;
 import io.quorlite.internal.kvstore.table.StorePosition;
-import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +78,7 @@ public final class CopyVerifier {
 
     private static void verifyRows(Path copy, Throttle throttle, HeadScan.Visitor rows) {
         try (Connection connection = DatabaseCopies.open(copy, throttle)) {
-            verifyRows(connection, rows);
+            RecordSum.verifyRows(connection, rows);
         } catch (SQLException e) {
             throw StorageException.of("verifying the database copy " + copy, e);
         }
@@ -106,27 +101,7 @@ public final class CopyVerifier {
      * @throws CorruptDatabaseException if a check fails
      */
     public static void verify(Connection connection) throws SQLException {
-        verifyRows(connection, IGNORE);
+        RecordSum.verifyRows(connection, IGNORE);
         DatabaseCopies.checkTrees(connection);
-    }
-
-    private static void verifyRows(Connection connection, HeadScan.Visitor rows) throws SQLException {
-        RecordSum sum = new RecordSum();
-        new HistoryRowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
-            KeyValue kv = row.withValue();
-            rows.head(
-                    row.packed(),
-                    kv.key(),
-                    kv.createRevision(),
-                    kv.version(),
-                    kv.lease(),
-                    kv.value().length(),
-                    row.checksum());
-            sum.add(row.checksum());
-            return true;
-        });
-        SqliteLeases.load(connection, sum);
-        SqliteRecords.load(connection, sum);
-        sum.verify(MetaTable.read(connection));
     }
 }

@@ -6,6 +6,7 @@ import io.quorlite.internal.kvstore.table.RecordSum;
 import io.quorlite.internal.kvstore.table.SqliteRecords;
 import io.quorlite.internal.kvstore.table.SqliteStaging;
 import io.quorlite.internal.statemachine.Staging;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
@@ -102,7 +103,7 @@ public final class StagedBackup {
      */
     private static void keepDatabases(Path databases, Path former) throws IOException {
         ReplacedDatabases.deleteDirectory(former); // left by an interrupted attempt
-        Files.createDirectories(former);
+        DurableFile.createDirectories(former);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(databases, "*.db{,-wal}")) {
             for (Path file : files) {
                 keep(file, former.resolve(file.getFileName()));

@@ -333,4 +333,18 @@ public final class SavedIndex {
     private Path path(String suffix) {
         return DatabaseFiles.sibling(database, suffix);
     }
+
+    /** Visits the heads in the intact blocks at the start of the file, including those of deleted rows. Changes nothing. */
+    public void visitUnverified(HeadScan.Visitor visitor) throws IOException {
+        if (Files.exists(path(HEADS))) {
+            try (HeadFile file = new HeadFile(path(HEADS))) {
+                long offset = 0;
+                for (long next = file.visit(0, Long.MAX_VALUE, visitor);
+                        next > offset;
+                        next = file.visit(offset, Long.MAX_VALUE, visitor)) {
+                    offset = next;
+                }
+            }
+        }
+    }
 }

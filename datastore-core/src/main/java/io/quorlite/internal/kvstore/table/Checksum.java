@@ -53,7 +53,7 @@ public final class Checksum {
     }
 
     /** Returns the checksum of a record that consists only of numbers. */
-    long ofNumbers(long... record) {
+    public long ofNumbers(long... record) {
         crc.reset();
         for (long number : record) {
             numbers.clear().putLong(number);

@@ -1,6 +1,11 @@
 package io.quorlite.internal.kvstore.table;
 
+import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.mvcc.KeyValue;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.sqlite.SQLiteConnection;
 
 /**
  * Accumulates the number of scanned rows and the sum of their checksums. Comparing both with the totals in the
@@ -39,5 +44,36 @@ public final class RecordSum {
                             + " records, expected " + meta.records()
                             + (records == meta.records() ? " with different checksums" : ""));
         }
+    }
+
+    /** Verifies every record and the totals, and passes each history row to {@code rows}. */
+    public static void verifyRows(Connection connection, HeadScan.Visitor rows) throws SQLException {
+        RecordSum sum = new RecordSum();
+        new HistoryRowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
+            KeyValue kv = row.withValue();
+            rows.head(
+                    row.packed(),
+                    kv.key(),
+                    kv.createRevision(),
+                    kv.version(),
+                    kv.lease(),
+                    kv.value().length(),
+                    row.checksum());
+            sum.add(row.checksum());
+            return true;
+        });
+        SqliteLeases.load(connection, sum);
+        SqliteRecords.load(connection, sum);
+        sum.verify(MetaTable.read(connection));
+    }
+
+    /** Verifies every record and the totals, without reading the values of keys. */
+    public static void verifyHeads(SQLiteConnection connection, PositionRow meta) throws SQLException {
+        RecordSum sum = new RecordSum();
+        HeadScan.visit(
+                connection, (packed, key, createRevision, version, lease, valueLength, checksum) -> sum.add(checksum));
+        SqliteLeases.load(connection, sum);
+        SqliteRecords.load(connection, sum);
+        sum.verify(meta);
     }
 }

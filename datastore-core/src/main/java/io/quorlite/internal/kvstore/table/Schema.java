@@ -1,12 +1,17 @@
 package io.quorlite.internal.kvstore.table;
 
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.DatabaseCopies;
+import io.quorlite.internal.storage.sqlite.DatabaseImage;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Tables;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.sqlite.SQLiteConnection;
 
 /**
  * The store's tables and schema version. Stateless.
@@ -99,16 +104,39 @@ public final class Schema implements Tables<HistoryRowReader> {
         return new HistoryRowReader(connection, beforeQuery);
     }
 
+    @Override
+    public long progress(DatabaseImage image) throws IOException, SQLException {
+        return image.query(MetaTable::read).appliedIndex();
+    }
+
+    @Override
+    public void verify(DatabaseImage image, boolean reassembled) throws IOException, SQLException {
+        var unused = image.query(connection -> {
+            DatabaseCopies.checkTrees(connection);
+            if (reassembled) {
+                if (SqliteStaging.read(connection) != null) {
+                    throw new CorruptDatabaseException("the chunks of an unfinished online restore cannot be verified");
+                }
+                RecordSum.verifyRows(connection, (packed, key, created, version, lease, length, checksum) -> {});
+            } else { // a single node keeps running with a corrupt value
+                RecordSum.verifyHeads((SQLiteConnection) connection, MetaTable.read(connection));
+            }
+            return true;
+        });
+    }
+
     /** Checks that this binary can read the database, and returns its schema version. */
     public static long check(Connection connection) throws SQLException {
         long application = SqliteDatabase.queryLong(connection, "PRAGMA application_id");
         if (application != APPLICATION_ID) {
-            throw new StorageException("the file is not a Quorlite key-value database: application_id=" + application);
+            throw new CorruptDatabaseException(
+                    "the file is not a Quorlite key-value database: application_id=" + application);
         }
         long version = SqliteDatabase.queryLong(connection, "PRAGMA user_version");
         if (version < 1 || version > LOADING) {
             throw new StorageException("the database has the unsupported schema version " + version
-                    + "; this release supports versions 1 to " + LOADING);
+                    + "; this release supports versions 1 to " + LOADING
+                    + ". If no newer release has used the file, it is corrupt: node-agent recover salvage");
         }
         return version;
     }

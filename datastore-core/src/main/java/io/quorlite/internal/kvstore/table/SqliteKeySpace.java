@@ -14,6 +14,8 @@ import io.quorlite.mvcc.KeyValue;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +81,14 @@ public final class SqliteKeySpace implements KeySpace {
     @Override
     public @Nullable KeyState latest(Bytes key) {
         return index.latest(key);
+    }
+
+    /** Uses only the index, so that a corrupt row can be deleted. */
+    @Override
+    public List<Bytes> latestKeys(KeyRange range) {
+        List<Bytes> found = new ArrayList<>(1);
+        index.scan(range, KeyIndex.limitOf(LATEST), (key, packed, history) -> found.add(key));
+        return found;
     }
 
     /**

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
  * rejects states that a crash cannot cause. Used once, by one thread.
  *
  * <p>It repairs leftover temporary files, segments entirely below the first index, an unfinished truncation recorded in
- * the state file, and a torn append at the end of the newest segment. Everything else is corruption.
+ * the state file, and a torn append at the end of the newest segment. It skips corrupt entries that are compacted. Everything else is corruption.
  *
  * <p><b>Limitation.</b> A corrupt record at the end is distinguished from a torn append by evidence that it had been
  * synced: later records, or the sync marker written after the newest record (see {@link RecordHeader}). That marker is
@@ -202,6 +202,10 @@ final class LogRecovery {
         while (segment.lastIndex() < lastIndex) {
             int offset = segment.end();
             RecordHeader record = scanner.record(offset);
+            if (record == null && skipCompacted(segment, scanner)) {
+                lastAppend = segment.end();
+                continue;
+            }
             if (record == null || record.kind() == RecordHeader.MARK) {
                 return lastAppend;
             }
@@ -223,8 +227,27 @@ final class LogRecovery {
         return lastAppend;
     }
 
-    /**
-     * Updates the state file to match the segments. Runs last, so that a crash before it repeats the whole recovery.
+    /** Skips the corrupt records at the end of the scanned part if all of them precede the log's first index. */
+    private boolean skipCompacted(Segment segment, SegmentScanner scanner) throws IOException {
+        long firstIndex = state.value().firstIndex();
+        long corruptIndex = segment.lastIndex() + 1;
+        long offset = corruptIndex < firstIndex ? scanner.nextRecord(segment.end()) : -1;
+        RecordHeader next = offset < 0 ? null : scanner.record(offset);
+        long nextIndex = next == null ? 0 : next.index() + (next.kind() == RecordHeader.MARK ? 1 : 0);
+        if (nextIndex <= corruptIndex || nextIndex > firstIndex) {
+            return false;
+        }
+        log.warn(
+                "ignoring corrupt entries at offset {} of {}, which are compacted; check the disk",
+                segment.end(),
+                segment.path());
+        while (segment.lastIndex() + 1 < nextIndex) {
+            segment.adopt(offset - segment.end());
+        }
+        return true;
+    }
+
+    /** Updates the state file to match the segments. Runs last, so that a crash before it repeats the whole recovery.
      */
     private void updateState() throws IOException {
         LogState.Value found = state.value();

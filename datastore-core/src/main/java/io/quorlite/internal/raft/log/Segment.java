@@ -66,7 +66,7 @@ final class Segment implements Closeable {
         return name.endsWith(SUFFIX);
     }
 
-    private static String nameOf(long firstIndex) {
+    static String nameOf(long firstIndex) {
         return String.format("%0" + NAME_DIGITS + "d%s", firstIndex, SUFFIX);
     }
 

@@ -41,6 +41,29 @@ final class SegmentScanner {
         return payload.flip();
     }
 
+    /** Returns the offset of the first valid record at or after {@code from}, or -1 if there is none. */
+    long nextRecord(long from) throws IOException {
+        for (long at = from; at < size; at += Long.BYTES) {
+            if (!isZero(at) && record(at) != null) {
+                return at;
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the salt according to the segment's sync marker, for a segment whose header is corrupt. Returns this scanner's salt if the file does not end with a marker. */
+    int saltOfMark() throws IOException {
+        long end = 0;
+        for (long at = 0; at + Long.BYTES <= size; at += Long.BYTES) {
+            end = isZero(at) ? end : at + Long.BYTES;
+        }
+        long offset = end - RecordHeader.BYTES;
+        RecordHeader mark = offset < 0 ? null : RecordHeader.parse(window, locate(offset, RecordHeader.BYTES));
+        return mark != null && mark.kind() == RecordHeader.MARK && mark.syncedOffset() == offset
+                ? mark.crc() ^ crc(offset + 4, end)
+                : salt;
+    }
+
     private int crc(long from, long to) throws IOException {
         crc.reset();
         for (long at = from; at < to; ) {

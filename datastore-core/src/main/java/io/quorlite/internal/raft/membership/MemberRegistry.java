@@ -213,7 +213,8 @@ public final class MemberRegistry {
                 replicated.put(each.member().id(), each.member());
             }
         }
-        if (put(received)) {
+        // Even an unchanged registry is stored once, as evidence that a single node has no other members.
+        if (put(received) || Files.notExists(file)) {
             save();
         }
     }
@@ -246,8 +247,18 @@ public final class MemberRegistry {
     public synchronized Member member(long id, boolean learner) {
         Member found = find(id);
         return found == null
-                ? new Member(id, Long.toHexString(id), UNKNOWN_ADDRESS, learner)
+                ? unknown(id, learner)
                 : new Member(id, found.name(), found.peerAddress(), learner, found.clientUrls());
+    }
+
+    /** Returns a placeholder for a member whose name and address are not known. */
+    public static Member unknown(long id, boolean learner) {
+        return new Member(id, Long.toHexString(id), UNKNOWN_ADDRESS, learner);
+    }
+
+    /** Returns the IDs of all members that were not removed. */
+    public synchronized List<Long> remaining() {
+        return known.keySet().stream().filter(id -> !removed(id)).toList();
     }
 
     public synchronized @Nullable Member find(long id) {

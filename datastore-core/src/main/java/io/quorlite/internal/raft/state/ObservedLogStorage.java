@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.state;
 
+import io.quorlite.internal.raft.log.SyncedEnd;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
@@ -34,6 +35,7 @@ public final class ObservedLogStorage implements LogStorage {
     }
 
     private final LogStorage log;
+    private final SyncedEnd end;
     private final TreeMap<Long, LoggedConfiguration> configurations = new TreeMap<>(); // guarded by itself
     private volatile long durableIndex;
     private volatile long lastIndex;
@@ -54,7 +56,8 @@ public final class ObservedLogStorage implements LogStorage {
      * @param completeIndex the index after which entries must still be replayed; below {@code appliedIndex} if an SQL
      *     database lags behind the key-value store
      */
-    public ObservedLogStorage(LogStorage log, long durableIndex, long appliedIndex, long completeIndex) {
+    public ObservedLogStorage(LogStorage log, SyncedEnd end, long durableIndex, long appliedIndex, long completeIndex) {
+        this.end = end;
         this.log = log;
         this.durableIndex = durableIndex;
         this.appliedIndex = appliedIndex;
@@ -153,6 +156,7 @@ public final class ObservedLogStorage implements LogStorage {
     @Override
     public void shutdown() {
         log.shutdown();
+        end.close();
     }
 
     @Override
@@ -203,6 +207,13 @@ public final class ObservedLogStorage implements LogStorage {
         }
         int appended = log.appendEntries(entries);
         lastIndex = log.getLastLogIndex();
+        LoggedConfiguration newest = configurationAt(lastIndex);
+        if (appended > 0
+                && newest != null
+                && !newest.joint()
+                && newest.members().size() == 1) {
+            end.note(entries.get(appended - 1).getId());
+        }
         return appended;
     }
 

@@ -107,7 +107,8 @@ public final class DatabaseHeader {
         put(header, CRC_AT, Short.BYTES, crc(header));
     }
 
-    static @Nullable CommitGroupPosition position(byte[] header) {
+    /** Returns the stamp in a database's first page, or null if there is none. */
+    public static @Nullable CommitGroupPosition position(byte[] header) {
         if (Arrays.equals(header, STAMP_AT, STAMP_AT + STAMP_BYTES, new byte[STAMP_BYTES], 0, STAMP_BYTES)) {
             return null;
         }

@@ -1,11 +1,14 @@
 package io.quorlite.internal.sql.pages;
 
+import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
+import io.quorlite.internal.storage.sqlite.DatabaseImage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
 
 /**
@@ -14,6 +17,9 @@ import java.util.zip.CRC32C;
  */
 public final class PageChecksums {
     private static final long MASK = (1L << 48) - 1;
+
+    /** Held to build the table or to scrub, because the leader's first write and the scrub run on different threads. */
+    final ReentrantLock building = new ReentrantLock();
 
     private int[] crcs = {};
     private int pageCount;
@@ -84,6 +90,29 @@ public final class PageChecksums {
             }
             requireEqual(checksum(sum), expected);
         }
+    }
+
+    /** Throws {@link CorruptDatabaseException} unless a version of a closed database has the expected checksum. */
+    public static void verify(DatabaseImage image, long expected) throws IOException {
+        requireEqual(of(image).checksum(), expected);
+    }
+
+    static PageChecksums of(DatabaseImage image) throws IOException {
+        PageChecksums checksums = new PageChecksums();
+        checksums.resize(image.pageCount());
+        for (int page = 1; page <= image.pageCount(); page++) {
+            byte[] content = image.page(page);
+            if (page == 1) {
+                DatabaseHeader.clearStamp(content);
+            }
+            checksums.set(page, crc(content));
+        }
+        return checksums;
+    }
+
+    /** Returns whether this table has the CRCs of a database with this position and size. */
+    boolean describes(CommitGroupPosition position, int pages) {
+        return checksum() == position.hash() && pageCount == pages;
     }
 
     static void requireEqual(long found, long expected) {

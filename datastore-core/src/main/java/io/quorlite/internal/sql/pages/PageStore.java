@@ -294,16 +294,26 @@ public final class PageStore implements Closeable {
         if (base == null) {
             return new PageChecksums();
         }
-        if (checksums.checksum() != base.hash() || checksums.pageCount() != current.pageCount) {
-            checksums.resize(current.pageCount);
-            byte[] content = new byte[pageBytes];
-            for (int page = 1; page <= current.pageCount; page++) {
-                current.readUnstamped(page, content);
-                checksums.set(page, PageChecksums.crc(content));
+        checksums.building.lock();
+        try {
+            if (!checksums.describes(base, current.pageCount)) {
+                checksums.resize(current.pageCount);
+                byte[] content = new byte[pageBytes];
+                for (int page = 1; page <= current.pageCount; page++) {
+                    current.readUnstamped(page, content);
+                    checksums.set(page, PageChecksums.crc(content));
+                }
+                PageChecksums.requireEqual(checksums.checksum(), base.hash());
             }
-            PageChecksums.requireEqual(checksums.checksum(), base.hash());
+        } finally {
+            checksums.building.unlock();
         }
         return checksums;
+    }
+
+    /** Verifies the next committed pages; see {@link PageScrub#slice}. Must not overlap an update or a checkpoint. */
+    public boolean scrub(PageScrub pass, long bytesMax) throws IOException {
+        return pass.slice(committedVersion(), pageBytes, checksums, bytesMax);
     }
 
     /**

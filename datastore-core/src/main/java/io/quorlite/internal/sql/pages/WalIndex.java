@@ -18,6 +18,9 @@ final class WalIndex implements Closeable {
     private static final int SEGMENT_BYTES = 32_768;
     private static final int SEGMENT_FRAMES = 4_096;
 
+    /** The largest page size of an arm64 kernel. SQLite maps whole memory pages, and ignores a partial one at the file's end. */
+    private static final int MEMORY_PAGE_BYTES = 65_536;
+
     /**
      * The size of the start of the wal-index: two copies of its header, and the checkpoint fields. The first segment
      * therefore indexes fewer frames than the others.
@@ -51,7 +54,8 @@ final class WalIndex implements Closeable {
             long offset = (long) segments.length * SEGMENT_BYTES;
             if (file.length() < offset + SEGMENT_BYTES) {
                 // Allocate the blocks now: on a full disk, a write to a sparse mapping would crash the process.
-                file.write(offset, new byte[SEGMENT_BYTES], SEGMENT_BYTES);
+                int bytes = (int) (MEMORY_PAGE_BYTES - offset % MEMORY_PAGE_BYTES);
+                file.write(offset, new byte[bytes], bytes);
             }
             ByteBuffer[] more = Arrays.copyOf(segments, segments.length + 1);
             more[segments.length] = file.map(offset, SEGMENT_BYTES).order(ByteOrder.nativeOrder());

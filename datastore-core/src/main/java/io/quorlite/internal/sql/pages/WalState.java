@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.pages;
 
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.storage.sqlite.WalChecksum;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 

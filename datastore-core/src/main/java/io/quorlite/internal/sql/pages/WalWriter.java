@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.pages;
 
+import io.quorlite.internal.storage.sqlite.WalChecksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;

@@ -128,7 +128,7 @@ public final class SqlRebuild implements AutoCloseable {
         if (!replication.canFetchDatabase()) {
             throw new IOException(
                     databases.paused().isEmpty()
-                            ? "there is no other voter to send a snapshot"
+                            ? "there is no other voter to send a snapshot; stop this node and run: node-agent recover salvage"
                             : "there is no other voter to send a snapshot; restart this member to replay the missing"
                                     + " writes from its Raft log");
         }

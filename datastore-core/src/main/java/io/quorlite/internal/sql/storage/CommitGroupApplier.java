@@ -80,20 +80,27 @@ final class CommitGroupApplier {
 
     private void applyOldest() {
         long freeBytes = space.freeBytes();
-        OpenDatabase taken = file.acquire();
         try {
             UnappliedCommitGroups.Entry entry = unapplied.oldest();
             if (entry == null) {
                 throw new ApplyPostponedException(true);
             }
-            if (!health.needsSnapshot()) {
-                applyInOrder(taken, entry);
+            // A replay of the log must not open the files that have its entries already.
+            if (entry.group().sequence() > file.position().sequence()) {
+                OpenDatabase taken = file.acquire();
+                try {
+                    if (!health.needsSnapshot()) {
+                        applyInOrder(taken, entry);
+                    }
+                } finally {
+                    file.release();
+                }
             }
             if (health.needsSnapshot()) {
                 queue.stop();
             } else {
                 unapplied.removeApplied();
-                staged.applied(taken.position().sequence());
+                staged.applied(file.position().sequence());
             }
         } catch (ApplyPostponedException e) {
             if (e.isDiskFull()) {
@@ -104,8 +111,6 @@ final class CommitGroupApplier {
             queue.stop();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the buffered writes of " + file.path(), e);
-        } finally {
-            file.release();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,10 +38,7 @@ final class DatabaseDirectory {
 
     /** Creates the directory durably, if it does not exist. */
     void create() throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
-            DatabaseFiles.syncDirectory(directory);
-        }
+        DurableFile.createDirectories(directory);
     }
 
     Path file(long id) {

@@ -151,7 +151,7 @@ final class DatabaseHealth implements Consumer<Throwable> {
             throw new SqlFailure(
                     SqlFailure.Kind.UNAVAILABLE,
                     "this member's replica of the database is corrupt, incomplete or diverged, and is waiting"
-                            + " for a snapshot; retry on another member");
+                            + " for a snapshot; retry on another member, or on a single node run: node-agent recover salvage");
         }
     }
 }

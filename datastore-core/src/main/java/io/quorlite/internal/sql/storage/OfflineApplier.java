@@ -3,11 +3,14 @@ package io.quorlite.internal.sql.storage;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,7 +50,7 @@ public final class OfflineApplier implements AutoCloseable {
 
     /** Applies the commit groups in a log entry. Must be called in log order. */
     public void apply(long index, long term, byte[] entry) throws IOException {
-        for (Proposal proposal : CommandCodec.decode(entry)) {
+        for (Proposal proposal : entry.length == 0 ? List.<Proposal>of() : CommandCodec.decode(entry)) {
             SqlEntry group = SqlEntry.in(proposal.command(), term);
             if (group != null) {
                 LargeStack.run(() -> databases.apply(group, entry.length, index, term));
@@ -78,6 +81,11 @@ public final class OfflineApplier implements AutoCloseable {
             }
         });
         return miscounted;
+    }
+
+    /** Returns the last commit group that a database has applied. */
+    public CommitGroupPosition position(long id) {
+        return Objects.requireNonNull(databases.get(id)).position();
     }
 
     /** Closes the databases. All applied changes are durable when this method returns. */

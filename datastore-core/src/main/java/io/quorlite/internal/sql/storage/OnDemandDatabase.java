@@ -2,7 +2,9 @@ package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageChecksums;
+import io.quorlite.internal.sql.pages.PageScrub;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
@@ -20,12 +22,16 @@ import org.jspecify.annotations.Nullable;
  * checksums and the leader's term carry over from one opening to the next. Thread-safe.
  */
 final class OnDemandDatabase {
+    /** The size up to which a database is verified before its first use after a start. */
+    private static final long VERIFIED_AT_OPEN_BYTES = 32 << 20;
+
     private final Path path;
     private final long id;
     private final Environment environment;
     private final SqlQuota quota;
     private final DatabaseHealth health;
     private final BooleanSupplier unused;
+    private final Runnable beforeOpen;
     private final Runnable onWalTooLarge;
     private final PageChecksums checksums = new PageChecksums();
     private volatile long committedBytes;
@@ -38,14 +44,16 @@ final class OnDemandDatabase {
     private int uses;
     private int persisting; // the number of persist() calls included in the uses counter
     private @Nullable CommitGroupPosition durable; // the last synced position; null if unknown
-    private long usedNanos;
+    private volatile long usedNanos;
+    private boolean verified;
     private boolean detachedOpen;
     private volatile boolean closed; // written under the lock
 
     /**
      * Creates the object without opening the file.
      *
-     * @param unused whether the database has no sessions and no entries to apply; called under this object's lock
+     * @param unused whether the database has no sessions; called under this object's lock
+     * @param beforeOpen called without that lock before a use opens the file
      * @param onWalTooLarge called after a checkpoint if readers keep the WAL large
      */
     OnDemandDatabase(
@@ -55,6 +63,7 @@ final class OnDemandDatabase {
             SqlQuota quota,
             DatabaseHealth health,
             BooleanSupplier unused,
+            Runnable beforeOpen,
             Runnable onWalTooLarge) {
         this.path = path;
         this.id = id;
@@ -62,6 +71,7 @@ final class OnDemandDatabase {
         this.quota = quota;
         this.health = health;
         this.unused = unused;
+        this.beforeOpen = beforeOpen;
         this.onWalTooLarge = onWalTooLarge;
     }
 
@@ -92,6 +102,7 @@ final class OnDemandDatabase {
         }
         committedBytes = path.toFile().length(); // 0 if a snapshot is still waiting to replace the file
         position = found == null ? opened().position() : found;
+        closeIfIdle(0);
     }
 
     /**
@@ -103,10 +114,19 @@ final class OnDemandDatabase {
     }
 
     /** Opens the file if necessary, and keeps it open until {@link #release} is called. */
-    synchronized OpenDatabase acquire() {
-        OpenDatabase taken = opened();
-        uses++;
-        return taken;
+    OpenDatabase acquire() {
+        if (open == null) {
+            beforeOpen.run();
+        }
+        synchronized (this) {
+            OpenDatabase taken = opened();
+            if (!verified && committedBytes <= VERIFIED_AT_OPEN_BYTES) {
+                var unusedComplete = scrub(new PageScrub(), Long.MAX_VALUE);
+            }
+            verified = true;
+            uses++;
+            return taken;
+        }
     }
 
     synchronized void release() {
@@ -148,8 +168,49 @@ final class OnDemandDatabase {
         }
     }
 
-    synchronized boolean isOpen() {
+    boolean isOpen() {
         return open != null;
+    }
+
+    /** Returns the {@link System#nanoTime} of the last use. */
+    long usedNanos() {
+        return usedNanos;
+    }
+
+    /** Verifies the next pages without opening the database, and reports a corrupt page to the database's health. Must not overlap the application of a log entry. Returns whether the pass has ended. */
+    boolean scrub(PageScrub pass, long bytesMax) {
+        try {
+            OpenDatabase now;
+            synchronized (this) {
+                now = open;
+                if (now == null) {
+                    return scrubClosed(pass, bytesMax);
+                }
+                uses++;
+            }
+            try {
+                return now.replica().scrub(pass, bytesMax);
+            } finally {
+                synchronized (this) {
+                    uses--; // release() would reset the idle timer
+                }
+            }
+        } catch (IOException | CorruptDatabaseException e) {
+            health.accept(e);
+            return true;
+        }
+    }
+
+    private boolean scrubClosed(PageScrub pass, long bytesMax) throws IOException {
+        if (closed || position.sequence() == 0 || walBytes() > 0) {
+            return true;
+        }
+        if (!Files.exists(path)) {
+            throw new CorruptDatabaseException(path + " is missing");
+        }
+        try (FileImage image = FileImage.open(path, Files.size(path))) {
+            return pass.slice(image, image.pageBytes(), checksums, bytesMax);
+        }
     }
 
     private synchronized boolean isIdle(long nanos) {

@@ -9,13 +9,13 @@ import io.quorlite.internal.sql.write.LeaderTransactions;
 import io.quorlite.internal.sql.write.ReplicaSettings;
 import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.sql.write.WriteScheduler;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -90,10 +90,7 @@ public record OpenDatabase(
         for (String part : PARTS) {
             Path damaged = DatabaseFiles.sibling(file, part);
             if (Files.exists(damaged)) {
-                Files.move(
-                        damaged,
-                        DatabaseFiles.sibling(file, QUARANTINE_SUFFIX + part),
-                        StandardCopyOption.REPLACE_EXISTING);
+                DurableFile.rename(damaged, DatabaseFiles.sibling(quarantinePath(file), part));
             }
         }
     }

@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.WriteRejection;
 import io.quorlite.internal.sql.function.SqlExtensions;
+import io.quorlite.internal.sql.pages.PageScrub;
 import io.quorlite.internal.sql.session.LocalSession;
 import io.quorlite.internal.sql.session.OpenSessions;
 import io.quorlite.internal.sql.session.TransactionRunner;
@@ -22,6 +23,7 @@ import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -110,6 +112,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     private final long id;
     private final Environment environment;
     private final SqlQuota quota;
+    private final Runnable beforeOpen;
     private final DatabaseHealth health;
     private final ApplyQueue queue;
     private final OpenSessions sessions;
@@ -126,14 +129,22 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * @param dispatched tracks the log index up to which the Raft apply thread has called {@link #apply} for all of this
      *     database's entries
      * @param quota the size quota shared by all databases
+     * @param beforeOpen called before a use opens the file
      */
-    SqlDatabase(Path file, long id, DispatchedIndex dispatched, Environment environment, SqlQuota quota) {
+    SqlDatabase(
+            Path file,
+            long id,
+            DispatchedIndex dispatched,
+            Environment environment,
+            SqlQuota quota,
+            Runnable beforeOpen) {
         this(
                 file,
                 id,
                 dispatched,
                 environment,
                 quota,
+                beforeOpen,
                 new StagedChunks(DatabaseFiles.sibling(file, ".chunks"), environment.applySpace()::isExhausted));
     }
 
@@ -143,7 +154,9 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
             DispatchedIndex dispatched,
             Environment environment,
             SqlQuota quota,
+            Runnable beforeOpen,
             StagedChunks staged) {
+        this.beforeOpen = beforeOpen;
         this.staged = staged;
         this.id = id;
         this.environment = environment;
@@ -157,14 +170,15 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                 environment,
                 quota,
                 health,
-                () -> sessions.isEmpty() && queue.isIdle(),
+                sessions::isEmpty,
+                beforeOpen,
                 () -> sessions.expireIdle(BLOCKING_IDLE_NANOS));
         this.applier = new CommitGroupApplier(file, queue, staged, health, environment.applySpace());
     }
 
     /** Creates the instance that replaces this one after {@link #closeForReplacement}. */
     SqlDatabase successor(DispatchedIndex dispatched) {
-        return new SqlDatabase(file.path(), id, dispatched, environment, quota, staged);
+        return new SqlDatabase(file.path(), id, dispatched, environment, quota, beforeOpen, staged);
     }
 
     /** Returns whether the database is closed, for example because it was dropped or the member is stopping. */
@@ -290,8 +304,11 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * @throws SqlFailure if the wait times out, or this member cannot serve the database
      */
     public void awaitApplied(long index) throws SqlFailure {
-        queue.await(index, APPLY_WAIT_NANOS + environment.outcomeNanosMax());
-        health.requireHealthy();
+        try {
+            queue.await(index, APPLY_WAIT_NANOS + environment.outcomeNanosMax());
+        } finally {
+            health.requireHealthy(); // also explains a stopped queue
+        }
     }
 
     /**
@@ -463,6 +480,13 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         if (file.isCheckpointOverdue() && queue.isIdle()) {
             queue.addAfterDispatched(file::checkpoint);
         }
+    }
+
+    /** Queues the verification of the next pages. The future has true if the pass has ended, and never completes if the database stops applying. */
+    CompletableFuture<Boolean> scrub(PageScrub pass, long bytesMax) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        queue.addAfterDispatched(() -> ended.complete(file.scrub(pass, bytesMax)));
+        return ended;
     }
 
     /** Stops blocking the Raft apply thread on a full apply queue, because the member is shutting down. */

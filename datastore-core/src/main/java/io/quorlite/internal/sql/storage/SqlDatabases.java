@@ -10,6 +10,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,13 +34,8 @@ public final class SqlDatabases implements AutoCloseable {
 
     private static final Logger log = Loggers.getLogger(SqlDatabases.class);
 
-    /**
-     * If more SQL databases than this have their file open, idle ones are closed after one second instead of after the
-     * normal idle timeout.
-     */
-    private static final int OPEN_KEPT = 100;
-
-    private static final long SHORT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The limit of open database files. Only databases that have a session or are applying an entry can exceed it. */
+    static final int OPEN_MAX = 100;
 
     /** The interval at which {@link #awaitDone} checks whether the member is shutting down. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -176,7 +172,8 @@ public final class SqlDatabases implements AutoCloseable {
             // remove old files: a log entry is creating this database, and all its content will follow in the log
             directory.delete(each -> each == id);
         }
-        SqlDatabase opened = new SqlDatabase(directory.file(id), id, dispatched, environment, quota);
+        SqlDatabase opened =
+                new SqlDatabase(directory.file(id), id, dispatched, environment, quota, this::enforceOpenLimit);
         if (servingFrom > 0) {
             opened.loadPosition();
         }
@@ -454,11 +451,28 @@ public final class SqlDatabases implements AutoCloseable {
 
     /** Closes the files of idle databases. Should be called periodically, from any thread. */
     public void closeIdle() {
-        long open = databases.values().stream()
-                .filter(database -> database.file().isOpen())
-                .count();
-        long idleNanos = open > OPEN_KEPT ? SHORT_IDLE_NANOS : SqlDatabase.IDLE_NANOS_MAX;
-        databases.values().forEach(database -> database.file().closeIfIdleLater(idleNanos));
+        databases.values().forEach(database -> database.file().closeIfIdleLater(SqlDatabase.IDLE_NANOS_MAX));
+    }
+
+    /** Closes the least recently used files that are not in use, until one more file may be opened. */
+    private void enforceOpenLimit() {
+        long now = System.nanoTime();
+        List<Map.Entry<OnDemandDatabase, Long>> open = openFiles()
+                .map(file -> Map.entry(file, file.usedNanos() - now))
+                .sorted(Map.Entry.comparingByValue())
+                .toList();
+        for (int i = 0; i < open.size() && !stopped && openFiles().count() >= OPEN_MAX; i++) {
+            open.get(i).getKey().closeIfIdle(0);
+        }
+    }
+
+    private Stream<OnDemandDatabase> openFiles() {
+        return databases.values().stream().map(SqlDatabase::file).filter(OnDemandDatabase::isOpen);
+    }
+
+    /** Creates the background verification of these databases. */
+    public SqlScrub newScrub() {
+        return new SqlScrub(databases.values());
     }
 
     /**

@@ -99,15 +99,24 @@ public final class SqlFile {
      * @return the number of commit groups that the database has applied
      */
     public static long detach(Path copy) throws IOException {
-        return LargeStack.call(() -> detachHere(copy));
+        return LargeStack.call(() -> detachHere(copy, false));
     }
 
-    private static long detachHere(Path copy) throws IOException {
+    /** Prepares a file like {@link #detach}, but with a journal, because the file is the only copy of its data. */
+    public static long detachDurably(Path file) throws IOException {
+        return LargeStack.call(() -> detachHere(file, true));
+    }
+
+    private static Connection open(Path file, boolean durable) throws SQLException {
+        return durable ? DatabaseCopies.openDurably(file) : DatabaseCopies.openForChange(file);
+    }
+
+    private static long detachHere(Path copy, boolean durable) throws IOException {
         CommitGroupPosition position;
         try {
-            DatabaseCopies.openForChange(copy).close(); // checkpoints a leftover WAL
+            open(copy, durable).close(); // checkpoints a leftover WAL
             CommitGroupPosition stamped = DatabaseHeader.positionOf(copy);
-            try (Connection connection = DatabaseCopies.openForChange(copy);
+            try (Connection connection = open(copy, durable);
                     Statement statement = connection.createStatement()) {
                 position = stamped != null ? stamped : CommitGroupTable.read(connection);
                 CommitGroupTable.create(

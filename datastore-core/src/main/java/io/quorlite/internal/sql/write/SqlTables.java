@@ -1,9 +1,16 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.function.SqlExtensions;
+import io.quorlite.internal.sql.legacy.CommitGroupTable;
+import io.quorlite.internal.sql.pages.DatabaseHeader;
+import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.statement.SqlReader;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.DatabaseImage;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.Tables;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.sqlite.SQLiteConnection;
@@ -25,5 +32,21 @@ public record SqlTables(SqlExtensions extensions) implements Tables<SqlReader> {
     @Override
     public SqlReader reader(Connection connection, Runnable beforeQuery) throws SQLException {
         return new SqlReader((SQLiteConnection) connection, extensions);
+    }
+
+    @Override
+    public long progress(DatabaseImage image) throws IOException, SQLException {
+        CommitGroupPosition stamped = DatabaseHeader.position(image.page(1));
+        return (stamped != null ? stamped : image.query(CommitGroupTable::read)).sequence();
+    }
+
+    @Override
+    public void verify(DatabaseImage image, boolean reassembled) throws IOException {
+        CommitGroupPosition stamped = DatabaseHeader.position(image.page(1));
+        if (stamped != null) {
+            PageChecksums.verify(image, stamped.hash());
+        } else if (reassembled) {
+            throw new CorruptDatabaseException("the database has no checksum of its pages");
+        }
     }
 }

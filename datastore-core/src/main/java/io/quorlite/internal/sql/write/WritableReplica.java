@@ -13,6 +13,7 @@ import io.quorlite.internal.sql.legacy.LegacyFormat;
 import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageChecksums;
+import io.quorlite.internal.sql.pages.PageScrub;
 import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.pages.WalCheckpoints;
 import io.quorlite.internal.sql.statement.FileLimit;
@@ -121,7 +122,7 @@ public final class WritableReplica implements AutoCloseable {
             opened = true;
             return replica;
         } catch (SQLException e) {
-            throw StorageException.of("initializing " + file, e);
+            throw StorageException.ofOpening(file, e);
         } finally {
             if (!opened) {
                 database.close();
@@ -374,6 +375,11 @@ public final class WritableReplica implements AutoCloseable {
     /** Makes all committed changes durable. May be called from any thread. */
     public void persist() throws IOException {
         checkpoints.persist();
+    }
+
+    /** Verifies the next pages, on the thread that applies the log. Returns whether the pass is complete. */
+    public boolean scrub(PageScrub pass, long bytesMax) throws IOException {
+        return pages.scrub(pass, bytesMax);
     }
 
     /** Writes a copy of the committed database to {@code target}, which must not exist. The copy is byte-exact unless the database is blank. May be called from any thread. */

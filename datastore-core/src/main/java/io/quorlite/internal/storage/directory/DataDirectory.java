@@ -27,6 +27,7 @@ import org.slf4j.Logger;
  * VERSION   the directory format; 2 if the cluster may use features that version 0.1 does not support
  * identity  {@link MemberIdentity}; identity.before-ID is the identity before a {@link SingleNodeRecovery} recovery
  * raft/     the Raft log and vote
+ * raft.damaged-N  corrupt Raft files that {@link RaftRepair} has replaced
  * db/       the SQLite database
  * reserve   {@link SpaceReserve}: occupies disk space that is released when the disk is full
  * removed   present if the member was removed from its cluster, and says how it learned that; prevents opening
@@ -66,10 +67,12 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(Path directory, MemberSettings settings) throws IOException {
         MemberIdentity configured = MemberIdentity.of(settings);
         Path root = checkedAbsolutePath(directory);
-        createDurably(root);
+        DurableFile.createDirectories(root);
         DirectoryLock lock = DirectoryLock.take(root);
         try {
             DiskSpace.freeSpaceForStart(root); // must precede any write, because the disk may be full
+            RaftRepair.finish(root);
+            IdentityFile.repair(root);
             checkFormat(root);
             checkNotRemoved(root);
             MemberIdentity identity = identify(root, configured, settings);
@@ -92,13 +95,14 @@ public final class DataDirectory implements AutoCloseable {
     @SuppressWarnings("resource") // the returned directory owns the lock
     static DataDirectory openStopped(Path directory) throws IOException {
         Path root = checkedAbsolutePath(directory);
-        if (!Files.exists(root.resolve("VERSION")) || !Files.exists(root.resolve("identity"))) {
-            throw new IOException(
-                    "the directory " + root + " contains no member data: its VERSION or identity file is missing");
+        if (!Files.exists(root.resolve("identity")) && IdentityFile.find(root) == null) {
+            throw new IOException("the directory " + root + " contains no member data: its identity file is missing");
         }
         DirectoryLock lock = DirectoryLock.take(root);
         try {
             DiskSpace.freeSpaceForStart(root); // must precede any write, because the disk may be full
+            RaftRepair.finish(root);
+            IdentityFile.repair(root);
             checkFormat(root);
             checkNotRemoved(root);
             MemberIdentity identity = MemberIdentity.decode(Files.readAllBytes(root.resolve("identity")));
@@ -140,7 +144,7 @@ public final class DataDirectory implements AutoCloseable {
             Path directory, MemberIdentity identity, StoppedDirectory.DatabaseSupplier databaseSupplier)
             throws IOException {
         Path root = checkedAbsolutePath(directory);
-        createDurably(root);
+        DurableFile.createDirectories(root);
         DirectoryLock lock = DirectoryLock.take(root);
         try {
             if (Files.exists(root.resolve("identity"))
@@ -170,8 +174,13 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Durably replaces the directory's identity with {@code next}. */
     void replaceIdentity(MemberIdentity next) throws IOException {
-        DurableFile.replace(root.resolve("identity"), next.encode());
+        IdentityFile.write(root, next);
         identity = next;
+    }
+
+    /** Stores the spare copy of the identity. Call it after the member has started, and so has all its Raft files. */
+    public void keepSpareIdentity() {
+        IdentityFile.keepSpare(root, identity);
     }
 
     public MemberIdentity identity() {
@@ -227,6 +236,12 @@ public final class DataDirectory implements AutoCloseable {
 
     static void checkFormat(Path root) throws IOException {
         Path version = root.resolve("VERSION");
+        if (!(Files.exists(version) && format(root).matches("quorlite \\d+\n")) && IdentityFile.find(root) != null) {
+            log.warn(
+                    "{} was corrupt or missing, and is derived from the cluster version again; check the disk",
+                    version);
+            DurableFile.replace(version, FORMAT);
+        }
         if (!Files.exists(version)) {
             if (Files.exists(root.resolve("identity")) || hasFiles(root.resolve("raft"))) {
                 throw new IOException("the data directory " + root + " has data in it but no VERSION file");
@@ -237,19 +252,21 @@ public final class DataDirectory implements AutoCloseable {
         String format = format(root);
         if (!format.equals(FORMAT) && !format.equals(FORMAT_2)) {
             throw new IOException("the data directory " + root + " has the format '" + format.strip()
-                    + "'; this version reads '" + FORMAT.strip() + "' and '" + FORMAT_2.strip() + "'");
+                    + "'; this version reads '" + FORMAT.strip() + "' and '" + FORMAT_2.strip()
+                    + "'. If no newer release has used the directory, delete the corrupt file " + version);
         }
     }
 
     private static String format(Path root) throws IOException {
-        return Files.readString(root.resolve("VERSION"), StandardCharsets.US_ASCII);
+        return Files.readString(root.resolve("VERSION"), StandardCharsets.ISO_8859_1);
     }
 
     private static void checkNotRemoved(Path root) throws IOException {
         Path removed = root.resolve(REMOVED);
         if (Files.exists(removed)) {
-            throw new RemovedFromClusterException(Files.readString(removed).strip() + ". Its data is still in " + root
-                    + "; to join a cluster again, start with an empty directory");
+            throw new RemovedFromClusterException(
+                    new String(Files.readAllBytes(removed), StandardCharsets.UTF_8).strip() + ". Its data is still in "
+                            + root + "; to join a cluster again, start with an empty directory");
         }
     }
 
@@ -404,7 +421,7 @@ public final class DataDirectory implements AutoCloseable {
      * older versions created.
      */
     static void makePrivate(Path directory) throws IOException {
-        Files.createDirectories(directory);
+        DurableFile.createDirectories(directory);
         if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
@@ -416,20 +433,6 @@ public final class DataDirectory implements AutoCloseable {
         }
         try (Stream<Path> files = Files.list(directory)) {
             return files.findAny().isPresent();
-        }
-    }
-
-    private static void createDurably(Path root) throws IOException {
-        if (Files.isDirectory(root)) {
-            return;
-        }
-        Path existing = root;
-        while (existing.getParent() != null && !Files.exists(existing)) {
-            existing = existing.getParent();
-        }
-        Files.createDirectories(root);
-        for (Path made = root; made != null && !made.equals(existing); made = made.getParent()) {
-            DurableFile.syncDirectoryOf(made);
         }
     }
 }

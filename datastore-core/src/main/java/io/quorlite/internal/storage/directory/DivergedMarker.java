@@ -4,6 +4,7 @@ import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -27,7 +28,8 @@ public record DivergedMarker(Path file, String cluster) {
     }
 
     public boolean isSet() throws IOException {
-        return Files.exists(file) && Files.readString(file).equals(cluster);
+        return Files.exists(file)
+                && Files.readString(file, StandardCharsets.ISO_8859_1).equals(cluster);
     }
 
     /** Deletes the marker after the database has been replaced. */

@@ -208,11 +208,16 @@ public record MemberIdentity(
      */
     public static MemberIdentity decode(byte[] file) throws IOException {
         String text = new String(file, StandardCharsets.UTF_8);
-        int end = text.lastIndexOf(CHECKSUM);
-        if (end < 0 || !text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n")) {
+        if (!isIntact(file)) {
             throw new IOException("the identity file is corrupt: its checksum does not match");
         }
-        return parse(text.substring(0, end).lines().toList());
+        return parse(text.substring(0, text.lastIndexOf(CHECKSUM)).lines().toList());
+    }
+
+    static boolean isIntact(byte[] file) {
+        String text = new String(file, StandardCharsets.UTF_8);
+        int end = text.lastIndexOf(CHECKSUM);
+        return end >= 0 && text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n");
     }
 
     private static MemberIdentity parse(List<String> lines) throws IOException {

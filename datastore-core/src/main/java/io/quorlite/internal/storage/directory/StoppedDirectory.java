@@ -59,8 +59,14 @@ public final class StoppedDirectory implements AutoCloseable {
                             + " identity for joining a cluster); other members can join it afterwards");
         }
         MemberIdentity generated = MemberIdentity.of(settings);
-        DataDirectory data =
-                DataDirectory.create(directory, generated.ofSurvivor(generated.clusterId()), databaseSupplier);
+        return createSurvivor(directory, generated, generated.clusterId(), databaseSupplier);
+    }
+
+    /** Creates a data directory like {@link #create}, for an existing member that continues alone in the cluster {@code clusterId}. */
+    public static StoppedDirectory createSurvivor(
+            Path directory, MemberIdentity member, long clusterId, DatabaseSupplier databaseSupplier)
+            throws IOException {
+        DataDirectory data = DataDirectory.create(directory, member.ofSurvivor(clusterId), databaseSupplier);
         try {
             SingleNodeRecovery.complete(data);
             return new StoppedDirectory(data);

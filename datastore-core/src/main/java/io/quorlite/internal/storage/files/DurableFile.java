@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -57,10 +58,43 @@ public final class DurableFile {
         rename(temporary, file);
     }
 
-    /** Atomically and durably renames a file within its directory, replacing any existing target. */
+    /** Atomically and durably renames a file within its file system, replacing any existing target. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         syncDirectoryOf(to);
+        if (!Objects.equals(from.getParent(), to.getParent())) {
+            syncDirectoryOf(from);
+        }
+    }
+
+    /** Renames {@code current} to {@code aside}, and {@code replacement} to {@code current}, all in one directory. A crash may leave only the first rename, so the caller's next start must complete the second. */
+    public static void swap(Path current, Path aside, Path replacement) throws IOException {
+        Files.move(current, aside, StandardCopyOption.ATOMIC_MOVE);
+        try {
+            Files.move(replacement, current, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            rename(aside, current);
+            throw e;
+        }
+        syncDirectoryOf(current);
+    }
+
+    /** Atomically copies a small file with its permissions, replacing any existing target. */
+    public static void copy(Path from, Path to) throws IOException {
+        write(to, Files.readAllBytes(from), PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(from)));
+    }
+
+    /** Durably creates a directory and its missing parents, unless it exists. */
+    public static void createDirectories(Path directory, FileAttribute<?>... permissions) throws IOException {
+        if (Files.isDirectory(directory)) {
+            return;
+        }
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent != null) {
+            createDirectories(parent, permissions);
+        }
+        Files.createDirectories(directory, permissions);
+        syncDirectoryOf(directory);
     }
 
     public static void delete(Path file) throws IOException {
@@ -71,11 +105,8 @@ public final class DurableFile {
 
     /** Creates a directory with owner-only permissions, unless it exists. */
     public static void makePrivateDirectory(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            syncDirectoryOf(directory);
-        }
+        createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /** Syncs the parent directory, which makes the creation, renaming or deletion of {@code file} durable. */

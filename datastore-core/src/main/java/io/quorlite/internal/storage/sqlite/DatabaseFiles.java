@@ -40,6 +40,17 @@ public final class DatabaseFiles {
 
     private DatabaseFiles() {}
 
+    /** Throws if the format versions in a database's header are corrupt. SQLite would open such a file read-only. */
+    static void requireValidVersions(Path file) throws IOException {
+        if (file.toFile().length() > READ_VERSION_AT) {
+            try (InputStream in = Files.newInputStream(file)) {
+                if (Byte.toUnsignedInt(in.readNBytes(READ_VERSION_AT)[READ_VERSION_AT - 1]) > READ_VERSION_OF_WAL) {
+                    throw new CorruptDatabaseException("the header of " + file + " is corrupt");
+                }
+            }
+        }
+    }
+
     /**
      * Returns whether the header of the database {@code file} specifies WAL mode. Only in that mode can a caller detect
      * that the database is open, by the presence of its {@code -wal} file.

@@ -102,6 +102,8 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         Path file = path.toAbsolutePath();
         StoppedDatabase.deleteTemporaryFiles(file);
         DatabaseFiles.finishInstall(file);
+        DatabaseFiles.requireValidVersions(file);
+        WalRecovery.prepare(file, tables);
         SQLiteConnection writer = null;
         List<ReadConnection<R>> readers = new ArrayList<>();
         try {
@@ -119,7 +121,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
                     new ReadPool<>(readers));
         } catch (SQLException e) {
             closeAfterFailure(readers, writer, e);
-            throw StorageException.of("opening " + file, e);
+            throw StorageException.ofOpening(file, e);
         } catch (IOException | RuntimeException e) {
             closeAfterFailure(readers, writer, e);
             throw e;

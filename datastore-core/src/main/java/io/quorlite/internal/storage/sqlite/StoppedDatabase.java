@@ -35,22 +35,39 @@ public final class StoppedDatabase {
         if (!Files.exists(file) || Files.exists(DatabaseFiles.sibling(file, ".install"))) {
             return null;
         }
-        Path name = linkPath(file);
+
         Path wal = DatabaseFiles.sibling(file, "-wal");
         try {
-            deleteTemporaryFiles(file);
-            Files.createLink(name, file);
-            if (Files.exists(wal)) {
-                Files.copy(wal, DatabaseFiles.sibling(name, "-wal"));
-            }
-            try (Connection connection = SqliteDatabase.connectReader(name, "")) {
-                return query.run(connection);
-            }
+            return readLinked(
+                    file,
+                    copy -> {
+                        if (Files.exists(wal)) {
+                            Files.copy(wal, copy);
+                        }
+                    },
+                    query);
         } catch (SQLException e) {
-            throw new IOException("cannot read the database " + file, e);
+            throw new IOException("cannot read the database " + file, StorageException.ofOpening(file, e));
         } catch (UnsupportedOperationException | FileSystemException e) {
             log.warn("cannot inspect the database {}; only the Raft log can be inspected", file, e);
             return null;
+        }
+    }
+
+    /** Creates the WAL with which a database is read. */
+    interface WalSource {
+        void writeTo(Path wal) throws IOException;
+    }
+
+    static <T> T readLinked(Path file, WalSource wal, Query<T> query) throws IOException, SQLException {
+        Path name = linkPath(file);
+        try {
+            deleteTemporaryFiles(file);
+            Files.createLink(name, file);
+            wal.writeTo(DatabaseFiles.sibling(name, "-wal"));
+            try (Connection connection = SqliteDatabase.connectReader(name, "")) {
+                return query.run(connection);
+            }
         } finally {
             deleteTemporaryFiles(file);
         }

@@ -1,7 +1,9 @@
 package io.quorlite.internal.storage.sqlite;
 
+import java.nio.file.Path;
 import java.sql.SQLException;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /**
  * Thrown if the database cannot be read or written. The node stops instead of retrying, because SQLite continues after
@@ -25,10 +27,21 @@ public class StorageException extends RuntimeException {
      */
     public static StorageException of(String attempted, SQLException cause) {
         int primary = cause.getErrorCode() & 0xff;
-        boolean damaged =
-                primary == SQLiteErrorCode.SQLITE_CORRUPT.code || primary == SQLiteErrorCode.SQLITE_NOTADB.code;
+        boolean damaged = primary == SQLiteErrorCode.SQLITE_CORRUPT.code
+                || primary == SQLiteErrorCode.SQLITE_NOTADB.code
+                || (cause instanceof SQLiteException sqlite
+                        && sqlite.getResultCode()
+                                == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ); // a page is beyond the file's end
         return damaged
                 ? new CorruptDatabaseException("error while " + attempted + ": the database is corrupt", cause)
                 : new StorageException("error while " + attempted, cause);
+    }
+
+    /** Wraps the error of one of Quorlite's own statements while a database opens. Those statements are valid, so an error such as "no such column" means that the schema or the header is corrupt. */
+    public static StorageException ofOpening(Path file, SQLException cause) {
+        int code = cause.getErrorCode();
+        return code == SQLiteErrorCode.SQLITE_ERROR.code
+                ? new CorruptDatabaseException("the schema of " + file + " is corrupt", cause)
+                : of("opening " + file, cause);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.sqlite;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -26,4 +27,12 @@ public interface Tables<R> {
 
     /** Prepares a reader, whose statements close with the connection. It runs {@code beforeQuery} before each query. */
     R reader(Connection connection, Runnable beforeQuery) throws SQLException;
+
+    /** Returns a number that grows with the log entries that a version of the database has applied; at least 0. */
+    long progress(DatabaseImage image) throws IOException, SQLException;
+
+    /** Throws {@link CorruptDatabaseException} unless a version of the database is consistent.
+     *
+     * @param reassembled whether the version differs from SQLite's own recovery, so that every byte needs a checksum */
+    void verify(DatabaseImage image, boolean reassembled) throws IOException, SQLException;
 }

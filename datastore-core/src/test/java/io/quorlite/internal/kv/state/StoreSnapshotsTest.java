@@ -187,7 +187,8 @@ class StoreSnapshotsTest {
             assertThatThrownBy(() -> store.backup(temp.resolve("backup"))).hasMessageContaining("app");
 
             put(store, "key", "value");
-            assertThat(values(store, "app", "SELECT min(n) FROM numbers")).containsExactly(1L);
+            assertThatThrownBy(() -> values(store, "app", "SELECT min(n) FROM numbers"))
+                    .hasMessageContaining("corrupt");
         }
     }
 

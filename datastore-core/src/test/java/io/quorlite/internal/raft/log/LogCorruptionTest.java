@@ -264,6 +264,20 @@ class LogCorruptionTest {
     }
 
     @Test
+    void ignoresBitFlipsOnlyInCompactedRecords() throws IOException {
+        assertThat(open(disk).truncatePrefix(4)).isTrue();
+        disk.restartProcess();
+        for (int bit = SegmentHeader.BYTES * 8; bit < END * 8; bit += 13) {
+            SimulatedDisk changed = with(FIRST, flipped(disk.content(FIRST), bit));
+            if (bit / 8 < SegmentHeader.BYTES + 3 * RECORD_BYTES) {
+                assertHolds(open(changed), 4, run(4, 5, 1, ENTRY_BYTES));
+            } else {
+                assertRefused(changed, "bit " + bit);
+            }
+        }
+    }
+
+    @Test
     void rejectsRenamedSegment() throws IOException {
         SimulatedDisk changed = disk.copy();
         changed.rename(FIRST, DIRECTORY.resolve("00000000000000000002.segment"));

@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.pages;
 
 import static net.bytebuddy.matcher.ElementMatchers.isDeclaredBy;
+import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,7 +74,7 @@ class WalSimulationTest {
                 symptom,
                 type,
                 builder -> builder.visit(MemberSubstitution.relaxed()
-                        .method(named(called).and(isDeclaredBy(named(PACKAGE + calledType))))
+                        .method(named(called).and(isDeclaredBy(nameEndsWith("." + calledType))))
                         .stub()
                         .on(named(method))));
     }

@@ -114,7 +114,7 @@ class SqlRestartTest {
         Path right = temp.resolve("right");
         Files.move(keys, right);
 
-        assertThatThrownBy(() -> open(later)).hasMessageContaining("rebuild this member");
+        assertThatThrownBy(() -> open(later)).hasStackTraceContaining("recover salvage");
 
         delete(keys);
         Files.move(right, keys);

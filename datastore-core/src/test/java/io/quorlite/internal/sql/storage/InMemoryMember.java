@@ -63,7 +63,7 @@ public final class InMemoryMember implements Replica, AutoCloseable {
                 () -> null,
                 THREADS,
                 this::fatal);
-        database = new SqlDatabase(file, 1, passed, surroundings, new SqlQuota(List.of()));
+        database = new SqlDatabase(file, 1, passed, surroundings, new SqlQuota(List.of()), () -> {});
         log.start(this);
     }
 

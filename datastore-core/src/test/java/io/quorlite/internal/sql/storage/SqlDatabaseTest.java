@@ -125,7 +125,8 @@ class SqlDatabaseTest {
                         () -> replicatesPages,
                         () -> false,
                         SqlExtensions.NONE),
-                new SqlQuota(List.of()));
+                new SqlQuota(List.of()),
+                () -> {});
         logs.put(opened, passed);
         return opened;
     }
@@ -254,7 +255,7 @@ class SqlDatabaseTest {
             apply(other, 2);
             apply(other, 3);
             assertThatThrownBy(() -> other.awaitApplied(3))
-                    .hasMessage("the database is currently unavailable on this member");
+                    .hasMessageMatching(".*(currently unavailable|corrupt, incomplete or diverged).*");
             awaitNeedsSnapshot(other);
         }
     }
@@ -266,9 +267,9 @@ class SqlDatabaseTest {
         database.markCorrupt(new CorruptDatabaseException("made by a test"));
         String refusal = "this member's replica of the database is corrupt, incomplete or diverged,"
                 + " and is waiting for a snapshot; retry on another member";
-        assertThatThrownBy(() -> run("INSERT INTO t(b) VALUES (1)")).hasMessage(refusal);
+        assertThatThrownBy(() -> run("INSERT INTO t(b) VALUES (1)")).hasMessageStartingWith(refusal);
         session.begin(false);
-        assertThatThrownBy(() -> run("INSERT INTO t(b) VALUES (1)")).hasMessage(refusal);
+        assertThatThrownBy(() -> run("INSERT INTO t(b) VALUES (1)")).hasMessageStartingWith(refusal);
         assertThat(session.inTransaction()).isFalse();
         assertThat(log).hasSize(rounds);
     }

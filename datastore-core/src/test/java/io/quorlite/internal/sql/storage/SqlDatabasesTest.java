@@ -10,6 +10,8 @@ import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.internal.sql.session.TransactionRunnerTest;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.testing.FileDamage;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a member with several databases. The test thread acts as the Raft apply thread. */
 @Timeout(60)
@@ -401,6 +405,45 @@ class SqlDatabasesTest {
             assertThatThrownBy(() -> TransactionRunnerTest.run(session, "SELECT 1"))
                     .hasMessage("the database was closed on this member");
         }
+    }
+
+    @Test
+    void openingADatabaseClosesTheLeastRecentlyUsedOneAtTheLimit() throws Exception {
+        List<Long> ids =
+                LongStream.rangeClosed(1, SqlDatabases.OPEN_MAX + 2).boxed().toList();
+        databases.reconcile(Set.copyOf(ids));
+        var unusedParts = Objects.requireNonNull(databases.get(1)).acquire();
+        for (long id : ids) {
+            SqlDatabase database = Objects.requireNonNull(databases.get(id));
+            var unused = database.acquire();
+            database.release();
+        }
+        assertThat(ids)
+                .filteredOn(
+                        id -> !Objects.requireNonNull(databases.get(id)).file().isOpen())
+                .containsExactly(2L, 3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void scrubFindsACorruptPageAndAcceptsConcurrentWrites(boolean closed) throws Exception {
+        databases.leadershipGained(1);
+        databases.reconcile(Set.of(1L, 2L));
+        write(1, "CREATE TABLE t AS SELECT zeroblob(3000000) AS x");
+        write(2, "CREATE TABLE t AS SELECT zeroblob(2000000), 'balance=1000'");
+        SqlDatabase corrupt = Objects.requireNonNull(databases.get(2));
+        letGo(corrupt);
+        FileDamage.replace(directory.resolve("2.db"), "balance=1000", "balance=9000");
+        if (!closed) {
+            var unused = corrupt.acquire();
+        }
+        SqlScrub scrub = databases.newScrub();
+        Polling.await("the scrub", () -> {
+            scrub.tick();
+            write(1, "INSERT INTO t VALUES (1)");
+            return corrupt.needsSnapshot();
+        });
+        assertThat(databases.needingSnapshots()).containsExactly(2L);
     }
 
     private static void letGo(SqlDatabase idle) throws InterruptedException {

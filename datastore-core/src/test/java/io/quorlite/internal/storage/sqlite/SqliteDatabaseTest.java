@@ -3,6 +3,7 @@ package io.quorlite.internal.storage.sqlite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -119,6 +120,19 @@ class SqliteDatabaseTest {
     }
 
     private class Number implements Tables<Reader> {
+        @Override
+        public long progress(DatabaseImage image) {
+            return 0;
+        }
+
+        @Override
+        public void verify(DatabaseImage image, boolean reassembled) throws IOException, SQLException {
+            var unused = image.query(connection -> {
+                DatabaseCopies.checkTrees(connection);
+                return true;
+            });
+        }
+
         static final String QUERY = "SELECT n FROM number";
 
         @Override

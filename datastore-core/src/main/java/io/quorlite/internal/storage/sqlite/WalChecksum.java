@@ -1,11 +1,11 @@
-package io.quorlite.internal.sql.pages;
+package io.quorlite.internal.storage.sqlite;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /** The cumulative checksum that SQLite uses for WAL frames and for the wal-index header. Not thread-safe. */
-final class WalChecksum {
+public final class WalChecksum {
     private static final VarHandle LITTLE = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final boolean bigEndian;
@@ -13,14 +13,14 @@ final class WalChecksum {
     private int second;
 
     /** Continues a checksum from the two halves {@code first} and {@code second}. Both are 0 for a new checksum. */
-    WalChecksum(boolean bigEndian, int first, int second) {
+    public WalChecksum(boolean bigEndian, int first, int second) {
         this.bigEndian = bigEndian;
         this.first = first;
         this.second = second;
     }
 
     /** Adds {@code length} bytes, which must be a multiple of eight. */
-    void add(byte[] bytes, int offset, int length) {
+    public void add(byte[] bytes, int offset, int length) {
         int a = first;
         int b = second;
         for (int at = offset; at < offset + length; at += 8) {
@@ -36,11 +36,15 @@ final class WalChecksum {
         return bigEndian ? Integer.reverseBytes(word) : word;
     }
 
-    int first() {
+    public int first() {
         return first;
     }
 
-    int second() {
+    public int second() {
         return second;
+    }
+
+    long both() {
+        return (long) first << Integer.SIZE | Integer.toUnsignedLong(second);
     }
 }

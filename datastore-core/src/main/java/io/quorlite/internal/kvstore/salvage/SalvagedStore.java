@@ -1,0 +1,85 @@
+package io.quorlite.internal.kvstore.salvage;
+
+import io.quorlite.internal.kvstore.file.StoreFileWriter;
+import io.quorlite.internal.kvstore.saved.SavedIndex;
+import io.quorlite.internal.kvstore.table.PositionRow;
+import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.DatabaseImage;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.storage.sqlite.WalFrames;
+import io.quorlite.mvcc.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+
+/** A new key-value database with the newest intact records of a corrupt one. Its history is compacted.
+ *
+ * @param appliedIndex the log entry up to which the database has the data; -1 if unknown
+ * @param lostValues the keys that have an empty value in place of a lost one, with their revisions
+ * @param unidentified the number of lost records of which not even the name is known; -1 if that number is unknown
+ * @param gaps the first and last revisions of the ranges in which such records are known to be */
+public record SalvagedStore(
+        long appliedIndex, SortedMap<Bytes, Long> lostValues, long unidentified, SortedMap<Long, Long> gaps) {
+    /** Writes {@code target}, and only reads {@code source}. Writes nothing if the log alone has all data.
+     *
+     * @param replayableFrom whether the log has all entries after an index */
+    public static SalvagedStore of(Path source, Path target, LongPredicate replayableFrom) throws IOException {
+        try (WalFrames frames = WalFrames.of(source)) {
+            List<RecordScan> scans = new ArrayList<>();
+            for (DatabaseImage image : frames.candidates()) {
+                RecordScan scan = new RecordScan(image, row -> {});
+                if (scan.isIntact() && replayableFrom.test(scan.appliedIndex())) {
+                    return write(image, source, target);
+                }
+                scans.add(scan);
+            }
+            return replayableFrom.test(0)
+                    ? new SalvagedStore(0, new TreeMap<>(), 0, new TreeMap<>())
+                    : write(
+                            Collections.max(
+                                            scans,
+                                            Comparator.comparingLong(RecordScan::appliedIndex)
+                                                    .thenComparing(RecordScan::isIntact)
+                                                    .thenComparing(RecordScan::matchesTotals))
+                                    .image,
+                            source,
+                            target);
+        }
+    }
+
+    private static SalvagedStore write(DatabaseImage image, Path source, Path target) throws IOException {
+        Path scratch = DatabaseFiles.sibling(target, ".rows");
+        try (SalvagedRows rows = new SalvagedRows(scratch);
+                StoreFileWriter store = StoreFileWriter.open(target)) {
+            RecordScan scan = new RecordScan(image, row -> rows.add(row, false));
+            PositionRow meta = scan.meta;
+            if (meta != null && !scan.matchesTotals()) {
+                rows.addHeads(new SavedIndex(source), meta, scan.sum);
+            }
+            long revision = meta == null ? scan.newestRevision : meta.revision();
+            scan.leases.values().forEach(store::lease);
+            store.records(List.copyOf(scan.records.values()));
+            SortedMap<Bytes, Long> lost = rows.writeNewest(store, revision);
+            store.finishAsDatabase(
+                    Math.max(0, scan.appliedIndex()), meta == null ? 0 : meta.appliedTerm(), revision, revision);
+            long missing = meta == null ? 0 : meta.records() - scan.sum.records();
+            return new SalvagedStore(
+                    scan.appliedIndex(),
+                    lost,
+                    scan.matchesTotals() ? 0 : missing > 0 ? missing : -1,
+                    meta == null ? new TreeMap<>() : rows.gaps(meta.compactRevision(), revision));
+        } catch (SQLException e) {
+            throw StorageException.of("salvaging " + source, e);
+        } finally {
+            Files.deleteIfExists(scratch);
+        }
+    }
+}

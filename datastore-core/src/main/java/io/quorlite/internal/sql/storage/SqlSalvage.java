@@ -1,0 +1,110 @@
+package io.quorlite.internal.sql.storage;
+
+import io.quorlite.internal.sql.legacy.CommitGroupTable;
+import io.quorlite.internal.sql.pages.DatabaseHeader;
+import io.quorlite.internal.sql.pages.FlippedBit;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.DatabaseCopies;
+import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.DatabaseImage;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.storage.sqlite.WalFrames;
+import io.quorlite.internal.support.Loggers;
+import io.quorlite.jdbc.session.internal.LargeStack;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/** Copies the newest intact version of each of a stopped member's SQL databases. Only reads the member's files. Stateless. */
+public final class SqlSalvage {
+    private static final Logger log = Loggers.getLogger(SqlSalvage.class);
+
+    private SqlSalvage() {}
+
+    /** Returns the ids of the database files in {@code directory}. */
+    public static List<Long> idsIn(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.matches("[0-9a-f]{1,15}\\.db"))
+                    .map(name -> Long.parseLong(name.replace(".db", ""), 16))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Copies a database from one directory to another, if a version with a commit group passes verification.
+     *
+     * @return the tables that any readable schema of the database names */
+    public static SortedSet<String> copy(Path from, Path to, long id) throws IOException {
+        Path file = DatabaseFiles.sqlFile(from, id);
+        Path target = DatabaseFiles.sqlFile(to, id);
+        Path attempt = DatabaseFiles.sibling(target, ".copy");
+        SortedSet<String> tables = new TreeSet<>();
+        long best = 0;
+        for (Path source : List.of(file, OpenDatabase.quarantinePath(file))) {
+            try (WalFrames frames = WalFrames.of(source)) {
+                for (DatabaseImage image : frames.candidates()) {
+                    if (image.pageCount() == 0) {
+                        continue;
+                    }
+                    image.copyTo(attempt);
+                    FlippedBit.correct(image, attempt);
+                    LargeStack.run(() -> addTables(attempt, tables));
+                    long groups = verifiedGroups(attempt, image);
+                    if (groups > best) {
+                        best = groups;
+                        DatabaseFiles.replace(attempt, target);
+                    }
+                }
+            }
+        }
+        Files.deleteIfExists(attempt);
+        return tables;
+    }
+
+    /** Returns the number of commit groups in the copy of {@code image}, or 0 if the copy is corrupt. */
+    private static long verifiedGroups(Path copy, DatabaseImage image) throws IOException {
+        try { // Without a stamp, nothing could verify a page that comes from an invalid frame or follows one.
+            return DatabaseHeader.positionOf(copy) != null || image.isRecoveredBySqlite()
+                    ? SqlFile.verify(copy, Throttle.none())
+                    : 0;
+        } catch (StorageException e) {
+            if (e.getCause() instanceof SQLException sql
+                    && !(StorageException.ofOpening(copy, sql) instanceof CorruptDatabaseException)) {
+                throw e;
+            }
+            log.debug("a version of {} is corrupt", copy, e);
+            return 0;
+        }
+    }
+
+    private static void addTables(Path copy, Set<String> tables) {
+        try (Connection connection = DatabaseCopies.open(copy);
+                Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA writable_schema = ON"); // tolerates a truncated file
+            try (ResultSet row = statement.executeQuery(
+                    "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*' AND name != '"
+                            + CommitGroupTable.NAME + "'")) {
+                while (row.next()) {
+                    tables.add(row.getString(1));
+                }
+            }
+        } catch (SQLException e) {
+            log.debug("the schema of {} is unreadable", copy, e);
+        }
+    }
+}
