@@ -1181,6 +1181,24 @@ paths:
           description: 'A field is invalid. `PLAIN_TEXT`: the node runs without TLS.'
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/rejoin:
+    post:
+      operationId: rejoin
+      tags: [Joining]
+      summary: Replace the calling member
+      description: A node with corrupt files calls this with its own certificate. The cluster removes its member, and returns a token for its name.
+      x-access: operate
+      responses:
+        '200':
+          description: A new join token.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/NewToken'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The caller is not a member, is still running, or is needed for the quorum.
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/tokens/{id}:
     delete:
       operationId: revokeToken

@@ -130,6 +130,35 @@ class ArchitectureTest {
             // commands.
             .ignoreDependency(nameMatching(".*\\.SuggestedCommands"), nameMatching(".*\\.NodeAgent"));
 
+    /** Classes that write only temporary files, caches or output for the user. */
+    private static final String WRITE_NO_STATE = """
+            WarmUpCommand InspectCommand DownloadedBackup SegmentDownloads StagedFile TimelineReplay SnapshotArchive
+            EtcdCommand HttpPeers TemporaryDirectory RunFiles FileReader SqliteFile TerminalPrompt HostChecks
+            Downloads Uploads UpgradeStateFile RotatingLog
+            """;
+
+    /** Classes with their own order of syncs, mostly for files that are too large to replace as a whole. */
+    private static final String SYNC_THEMSELVES = """
+            ManualBackup PackedBackup DirectoryTarget UndoWriter RetiredFiles Placeholder
+            """;
+
+    /** Other code changes files through {@code DurableFile}, so that a power cut cannot leave them empty or missing. */
+    @ArchTest
+    static final ArchRule stateIsWrittenOnlyThroughDurableFile = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.("
+                    + String.join(
+                            "|",
+                            (WRITE_NO_STATE + " " + SYNC_THEMSELVES).strip().split("\\s+")) + ")(\\$.*)?")
+            .should()
+            .accessTargetWhere(
+                    DescribedPredicate.describe(
+                            "a file is written",
+                            access -> access.getTarget()
+                                    .getFullName()
+                                    .matches(
+                                            "java.nio.file.Files.(write|copy|move|newOutputStream|newBufferedWriter|create(File|Director)).*|java.nio.file.StandardOpenOption.(WRITE|APPEND)|java.io.(FileOutputStream|FileWriter|RandomAccessFile).<init>\\((?!java.io.FileDescriptor).*")));
+
     @ArchTest
     static final ArchRule everyPackageIsNullMarked = classes()
             .should(have(DescribedPredicate.describe(

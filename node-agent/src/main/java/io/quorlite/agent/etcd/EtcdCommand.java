@@ -16,6 +16,7 @@ import io.quorlite.agent.observe.logging.LogOutputs;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -86,7 +87,7 @@ public final class EtcdCommand {
         reportUnused(flags, translation);
         NodeSettings settings = NodeSettings.ofFrontEnd(configuration, folder.root());
         if (Files.notExists(folder.root())) {
-            Files.createDirectories(folder.root());
+            DurableFile.createDirectories(folder.root());
             Files.setPosixFilePermissions(folder.root(), PosixFilePermissions.fromString("rwx------"));
         }
         EtcdFrontEnd frontEnd = new EtcdFrontEnd(

@@ -32,6 +32,7 @@ import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.agent.node.FrontEnd;
+import io.quorlite.agent.node.lifecycle.NodeRepair;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.http.Json;
 import io.quorlite.auth.Caller;
@@ -45,6 +46,7 @@ import io.quorlite.etcd.internal.ServerHostSettings;
 import io.quorlite.etcd.internal.service.PeerUrls;
 import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -150,6 +152,34 @@ final class EtcdFrontEnd implements FrontEnd {
                 minimum.isZero() ? Duration.ofMinutes(5) : minimum,
                 timeout.isZero() ? Duration.ZERO : interval,
                 timeout.isZero() ? KeepAlive.DEFAULT.timeout() : timeout);
+    }
+
+    @Override
+    public void beforeStart() throws IOException {
+        // A missing identity may belong to an unfinished takeover or return to etcd.
+        if (PreparedDirectory.isCommitted(folder.root())) {
+            NodeRepair.repairIdentity(folder);
+        }
+    }
+
+    /** Empties a declared replica's directory if the others have a quorum. The leader then replaces the member, as after a lost volume. */
+    @Override
+    public boolean replaceMember(String problem) throws IOException, InterruptedException {
+        MemberIdentity own = IdentityFile.find(folder.root());
+        if (own == null
+                || replicas.isEmpty()
+                || replicas.get()
+                        .confirmedListings(own.clusterId(), listeners.peers().client())
+                        .isEmpty()) {
+            return false;
+        }
+        try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
+            LOG.error(
+                    "{}. A new member replaces this one; its data was moved to {}",
+                    problem,
+                    InPlaceMove.moveNodeAside(folder.root()));
+        }
+        return true;
     }
 
     @Override

@@ -135,15 +135,20 @@ final class Replicas {
      * Blocks.
      */
     boolean isDropped(long clusterId, long memberId, PeerClient client) throws IOException, InterruptedException {
+        return confirmedListings(clusterId, client).stream()
+                .anyMatch(listing -> listing.member(memberId).isEmpty());
+    }
+
+    /** Returns the peers' member lists that a quorum of the cluster has confirmed. Blocks. */
+    List<ClusterListing> confirmedListings(long clusterId, PeerClient client) throws IOException, InterruptedException {
         try {
             return ClusterListing.fetchAll(
                             client, others(count()).stream().map(this::address).toList())
                     .stream()
-                    .anyMatch(listing -> listing.current()
-                            && listing.clusterId() == clusterId
-                            && listing.member(memberId).isEmpty());
+                    .filter(listing -> listing.current() && listing.clusterId() == clusterId)
+                    .toList();
         } catch (AgentException peerRunsEtcd) {
-            return false;
+            return List.of();
         }
     }
 }

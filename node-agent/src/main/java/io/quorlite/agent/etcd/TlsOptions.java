@@ -187,7 +187,7 @@ record TlsOptions(
                 .toList();
         try {
             Credentials created = SelfSignedCertificate.create(hosts, Instant.now(), lifetime);
-            Files.createDirectories(directory);
+            DurableFile.createDirectories(directory);
             Files.deleteIfExists(files.certificate()); // a crash must not leave the old certificate beside a new key
             DurableFile.replace(files.key(), Pem.of(created.key()), "rw-------");
             DurableFile.replace(files.certificate(), Pem.of(created.chain()));

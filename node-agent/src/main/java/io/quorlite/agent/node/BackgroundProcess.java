@@ -6,6 +6,7 @@ import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.observe.logging.JsonLogLayout;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,7 +65,8 @@ public final class BackgroundProcess {
             return Optional.empty();
         }
         try {
-            long pid = Long.parseLong(Files.readString(folder.pid()).strip());
+            long pid = Long.parseLong(
+                    Files.readString(folder.pid(), StandardCharsets.ISO_8859_1).strip());
             boolean holds = DirectoryHolder.isKnown() ? DirectoryHolder.holds(pid, folder.root()) : mayBeAgent(pid);
             return ProcessHandle.of(pid).filter(process -> holds && isRunning(process));
         } catch (NumberFormatException e) {
@@ -112,7 +114,7 @@ public final class BackgroundProcess {
      * @throws AgentException if the data directory belongs to another user
      */
     public Process start() throws IOException {
-        Files.createDirectories(folder.root());
+        DurableFile.createDirectories(folder.root());
         List<String> command = new ArrayList<>(launcher());
         command.addAll(List.of("run", "--data-dir", folder.root().toString()));
         Map<String, String> memory = MemoryVariables.remembered(folder);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The parts of a node that the {@code etcd} command supplies in place of the node's own addresses, certificates and
  * membership.
  */
-public interface FrontEnd extends DefragRoute.Peers, AutoCloseable {
+public interface FrontEnd extends StartRepair, DefragRoute.Peers, AutoCloseable {
     /**
      * Decides how the member enters its cluster, and prepares its directory. May block without a time limit.
      *

@@ -274,7 +274,9 @@ final class Node implements AutoCloseable {
             config.peerAdvertise(settings.peerAdvertise())
                     .peerSecurity(security.certificates().peerSecurity())
                     .roleTargets(settings.targets());
-            JoinTicket.read(folder).ifPresent(ticket -> config.invitation(ticket.invitation()));
+            if (!folder.hasData()) {
+                JoinTicket.read(folder).ifPresent(ticket -> config.invitation(ticket.invitation()));
+            }
         }
         return config.build();
     }

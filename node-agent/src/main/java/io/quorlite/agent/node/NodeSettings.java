@@ -366,7 +366,7 @@ public record NodeSettings(
         return Stream.concat(Stream.of(advertiseHost), extra.stream()).toList();
     }
 
-    PeerAddress peerAdvertise() {
+    public PeerAddress peerAdvertise() {
         return new PeerAddress(advertiseHost, listenPeer.port());
     }
 

@@ -11,13 +11,16 @@ import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cluster's other members, excluding those that were removed or whose certificates were revoked. The list is cached
@@ -29,6 +32,7 @@ public record Peers(String clusterId, List<Peer> others) {
     private static final String FILE = "peers";
 
     public Peers {
+        Objects.requireNonNull(clusterId);
         others = List.copyOf(others);
     }
 
@@ -40,7 +44,14 @@ public record Peers(String clusterId, List<Peer> others) {
      * @param admin the member's admin API address; null if it has not registered one
      */
     public record Peer(
-            String id, String name, String peer, @Nullable String admin) {}
+            String id, String name, String peer, @Nullable String admin) {
+        public Peer { // the values may come from a corrupt file
+            Objects.requireNonNull(name);
+            var unusedId = Long.parseUnsignedLong(id, 16);
+            var unusedPeer = PeerAddress.parse(peer);
+            var unusedAdmin = admin == null ? null : PeerAddress.parse(admin);
+        }
+    }
 
     static Peers of(Datastore store) {
         long self = store.status().replication().memberId();
@@ -65,12 +76,18 @@ public record Peers(String clusterId, List<Peer> others) {
     }
 
     /**
-     * Reads the cached member list from the file {@code peers} in the data directory. Returns no peers if the file does
-     * not exist yet.
+     * Reads the cached member list from the file {@code peers} in the data directory. Returns no peers if the file is missing or corrupt; the running node then writes it again.
      */
-    static Peers read(DataFolder folder) throws IOException {
+    public static Peers read(DataFolder folder) throws IOException {
         Path file = folder.root().resolve(FILE);
-        return Files.exists(file) ? Json.read(Files.readString(file), Peers.class) : new Peers("", List.of());
+        try {
+            if (Files.exists(file)) {
+                return Json.read(Files.readString(file), Peers.class);
+            }
+        } catch (CharacterCodingException | RuntimeException e) {
+            LoggerFactory.getLogger(Peers.class).warn("ignoring the corrupt file {}; check the disk", file);
+        }
+        return new Peers("", List.of());
     }
 
     /**

@@ -2,6 +2,7 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.cluster.pki.ClusterCa;
 import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,13 +29,10 @@ public final class ProvidedCa {
     public static void store(DataFolder folder, String certificatePem, String keyPem)
             throws IOException, CertificateException {
         ClusterCa.load(certificatePem, keyPem, Instant.now());
-        Files.createDirectories(folder.pki());
+        DurableFile.createDirectories(folder.pki());
         Files.setPosixFilePermissions(folder.pki(), PosixFilePermissions.fromString("rwxr-x---"));
-        Files.writeString(folder.pki().resolve(CERTIFICATE), certificatePem);
-        Path key = folder.pki().resolve(KEY);
-        Files.deleteIfExists(key);
-        Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(key, keyPem);
+        DurableFile.replace(folder.pki().resolve(CERTIFICATE), certificatePem);
+        DurableFile.replace(folder.pki().resolve(KEY), keyPem, DurableFile.OWNER_ONLY);
     }
 
     static @Nullable ClusterCa read(DataFolder folder) throws IOException, CertificateException {
@@ -48,7 +46,7 @@ public final class ProvidedCa {
     }
 
     public static void delete(DataFolder folder) throws IOException {
-        Files.deleteIfExists(folder.pki().resolve(KEY));
-        Files.deleteIfExists(folder.pki().resolve(CERTIFICATE));
+        DurableFile.delete(folder.pki().resolve(KEY));
+        DurableFile.delete(folder.pki().resolve(CERTIFICATE));
     }
 }

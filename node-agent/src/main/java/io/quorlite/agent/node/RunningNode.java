@@ -11,6 +11,7 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
+import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.LogQueue;
 import io.quorlite.replication.DiskFullException;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +44,7 @@ public final class RunningNode {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(50);
 
     private final NodeSettings settings;
-    private final Node node;
+    private volatile Node node;
     private final PrintWriter out;
     private final @Nullable FrontEnd frontEnd;
 
@@ -59,22 +61,36 @@ public final class RunningNode {
      * @param reloader rereads the configuration; called on SIGHUP and after {@code node-agent config set}
      */
     public static ExitCode run(
-            NodeSettings settings, Configuration configuration, Supplier<Configuration> reloader, PrintWriter out)
+            NodeSettings settings,
+            Configuration configuration,
+            Supplier<Configuration> reloader,
+            Function<Configuration, NodeSettings> settingsOf,
+            StartRepair repair,
+            PrintWriter out)
             throws IOException, InterruptedException {
-        return run(settings, configuration, reloader, out, null);
+        return run(settings, configuration, reloader, settingsOf, repair, out, null);
     }
 
     /** Starts the node with another front end and blocks until it stops. The node logs all its messages. */
     public static ExitCode run(
             NodeSettings settings, Configuration configuration, Supplier<Configuration> reloader, FrontEnd frontEnd)
             throws IOException, InterruptedException {
-        return run(settings, configuration, reloader, new PrintWriter(Writer.nullWriter()), frontEnd);
+        return run(
+                settings,
+                configuration,
+                reloader,
+                unchanged -> settings,
+                frontEnd,
+                new PrintWriter(Writer.nullWriter()),
+                frontEnd);
     }
 
     private static ExitCode run(
             NodeSettings settings,
             Configuration configuration,
             Supplier<Configuration> reloader,
+            Function<Configuration, NodeSettings> settingsOf,
+            StartRepair repair,
             PrintWriter out,
             @Nullable FrontEnd frontEnd)
             throws IOException, InterruptedException {
@@ -92,12 +108,40 @@ public final class RunningNode {
         LOG.info("memory profile={}", MemoryProfile.current());
         AgentLogging.startQueueing();
         try {
-            Node node = Node.start(settings, configuration, reloader, frontEnd);
+            Node node = start(folder, repair, () -> Node.start(settings, configuration, reloader, frontEnd));
+            RunningNode running = new RunningNode(settings, node, out, frontEnd);
             HeapSizer.start(settings.electionTimeout());
-            SighupHandler.on(() -> reload(node.configuration()));
-            return new RunningNode(settings, node, out, frontEnd).run();
+            SighupHandler.on(() -> reload(running.node.configuration()));
+            return running.run(() -> {
+                Configuration current = reloader.get();
+                return start(folder, repair, () -> Node.start(settingsOf.apply(current), current, reloader, frontEnd));
+            });
         } finally {
             LogQueue.flush(); // the caller may print an error, which must be the last line
+        }
+    }
+
+    private interface Starter {
+        Node start() throws IOException, InterruptedException;
+    }
+
+    /** Starts the node. If its files are corrupt, starts it once more as a new member of its cluster. */
+    private static Node start(DataFolder folder, StartRepair repair, Starter starter)
+            throws IOException, InterruptedException {
+        for (boolean first = true; ; first = false) {
+            try {
+                repair.beforeStart();
+                Node node = starter.start();
+                repair.started();
+                return node;
+            } catch (IOException | StorageException e) {
+                if (!CorruptionAdvice.isCorruption(e)) {
+                    throw e;
+                }
+                if (!first || !repair.replaceMember(ErrorTranslator.describe(e))) {
+                    throw CorruptionAdvice.explain(folder, e);
+                }
+            }
         }
     }
 
@@ -121,10 +165,31 @@ public final class RunningNode {
         }
     }
 
-    private ExitCode run() throws InterruptedException {
+    private ExitCode run(Starter starter) throws IOException, InterruptedException {
         CountDownLatch stopped = new CountDownLatch(1);
-        CompletableFuture<?> ended = node.ended();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopped), "stop"));
+        try {
+            ExitCode result = serve();
+            // A start can repair the Raft files, but the systemd unit does not restart a node after this exit code.
+            if (result == ExitCode.CORRUPTION && frontEnd == null) {
+                LOG.warn("node {} restarts once, to attempt a repair", settings.name());
+                node.close();
+                node = starter.start();
+                result = serve();
+            }
+            if (result == ExitCode.CORRUPTION) {
+                LOG.error(
+                        "the node's data is corrupt. {}",
+                        CorruptionAdvice.of(new DataFolder(settings.dataDirectory())));
+            }
+            return result;
+        } finally {
+            stopped.countDown();
+        }
+    }
+
+    private ExitCode serve() throws InterruptedException {
+        CompletableFuture<?> ended = node.ended();
         try {
             if (awaitReady(ended)) {
                 if (frontEnd == null) {
@@ -148,8 +213,6 @@ public final class RunningNode {
                 LOG.error("node {} is stopping after a fatal error", settings.name(), e.getCause());
             }
             return ErrorTranslator.exitCode(Objects.requireNonNullElse(e.getCause(), e));
-        } finally {
-            stopped.countDown();
         }
     }
 

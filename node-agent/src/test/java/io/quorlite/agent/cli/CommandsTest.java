@@ -22,7 +22,6 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -270,7 +269,7 @@ class CommandsTest {
         Files.writeString(node.config(), "name: n1\n");
 
         assertThatThrownBy(() -> OldData.replace(node, new DataFolder(folder.resolve("missing"))))
-                .isInstanceOf(NoSuchFileException.class);
+                .hasMessageContaining("cannot be moved");
 
         assertThat(node.config()).exists();
     }

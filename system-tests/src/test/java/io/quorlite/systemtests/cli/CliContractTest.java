@@ -343,6 +343,7 @@ class CliContractTest {
         json("recover inspect");
         error(3, "status");
         json("recover set-addresses n1=" + n1.address() + ":2390");
+        json("recover salvage --dry-run");
         error(5, "recover force-single");
         json("recover force-single --i-accept-data-loss");
         json("stop");

@@ -116,6 +116,11 @@ class EtcdReplicasTest {
         assertThat(voters(0)).hasSize(3).doesNotContainValue(founders.get("db-0"));
         assertThat(pods.get(0).etcdctl("get key --print-value-only")).isEqualTo("value\n");
 
+        pods.get(1).kill();
+        Files.delete(pods.get(1).directory.resolve("raft/vote/vote"));
+        start(1).awaitReady();
+        assertThat(voters(1)).hasSize(3).doesNotContainValue(founders.get("db-1"));
+
         DurableFile.replace(replicas, "4");
         start(3).awaitReady();
         operate();

@@ -122,6 +122,7 @@ public final class AdminRoutes {
             CertificateOperations certificates =
                     new CertificateOperations(node, secured.certificates(), secured.rotation(), guard, leader);
             routes.add("POST", JoinRequest.PATH, Access.ANYONE, leader.onLeader(joins::join))
+                    .add("POST", "/v1/rejoin", Access.OPERATE, joins::rejoin)
                     .add("GET", "/v1/tokens", Access.OPERATE, request -> joins.tokens())
                     .add("POST", "/v1/tokens", Access.OPERATE, joins::createToken)
                     .add("DELETE", "/v1/tokens/{id}", Access.OPERATE, joins::revokeToken)

@@ -2,12 +2,14 @@ package io.quorlite.agent.admin.routes;
 
 import io.quorlite.agent.admin.api.CreateTokenRequest;
 import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.admin.api.TokenList;
 import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.admin.server.AdminCaller;
 import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.admin.status.LocalNode;
 import io.quorlite.agent.cluster.join.Admissions;
+import io.quorlite.agent.cluster.join.AttributeRecords;
 import io.quorlite.agent.cluster.join.JoinRequest;
 import io.quorlite.agent.cluster.join.JoinTokens;
 import io.quorlite.agent.cluster.join.TokenRecord;
@@ -15,6 +17,8 @@ import io.quorlite.agent.cluster.token.JoinToken;
 import io.quorlite.agent.cluster.token.TokenId;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.agent.support.records.DatastoreWaits;
+import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.Role;
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The admin operations that manage join tokens and admit joining nodes, in a cluster with TLS. The methods block. */
 final class JoinOperations {
+    private static final Duration REJOIN_TTL = Duration.ofDays(1);
+
     private final LocalNode node;
     private final Admissions admissions;
 
@@ -59,6 +65,49 @@ final class JoinOperations {
                                 createdBy(request.caller()),
                                 issuerId(request.caller())),
                         endpoints());
+        return reply(token, ttl, uses);
+    }
+
+    /** Removes the member whose certificate the caller presents, and returns a token with which that node joins again. A token that the caller had created itself would expire with its membership. */
+    Object rejoin(AdminRequest request) throws InterruptedException {
+        var unused = DatastoreWaits.awaitResult(node.records().sync(), "reading the members");
+        long ownId = node.store().recentReplication().memberId();
+        Member old = node.store().members().stream()
+                .filter(member -> member.id() == request.caller().keptBy())
+                .findFirst()
+                .orElseThrow(() ->
+                        new AgentException(ExitCode.CONFLICT, "Only a member can rejoin, with its own certificate."));
+        if (old.id() == ownId
+                || node.members()
+                        .statusOf(old.id(), NodeStatus.KIND)
+                        .handle((status, failure) -> failure == null)
+                        .join()) {
+            throw new AgentException(ExitCode.CONFLICT, old.name() + " is still running, so it cannot be replaced.");
+        }
+        JoinToken token = admissions
+                .tokens()
+                .create(
+                        new JoinTokens.CreateRequest(
+                                REJOIN_TTL,
+                                1,
+                                new AttributeRecords(node.records())
+                                        .of(old.id())
+                                        .wish(),
+                                old.name(),
+                                "rejoin after corruption",
+                                node.name(),
+                                ownId),
+                        endpoints());
+        if (DatastoreWaits.awaitResult(node.store().memberOrders().remove(old.id()), "removing " + old.name())
+                != MemberOutcome.DONE) {
+            var unusedRecord = admissions.tokens().revoke(token.id());
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE, "Removing " + old.name() + " would leave too few reachable voters.");
+        }
+        return reply(token, REJOIN_TTL, 1);
+    }
+
+    private static TokenReply reply(JoinToken token, Duration ttl, int uses) {
         return new TokenReply(
                 token.text(),
                 token.id().toString(),

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,7 +30,8 @@ import picocli.CommandLine.Option;
 final class PartialRestore {
     private static final Pattern NAMESPACE = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
-    private static final List<String> SELECTING = List.of("--prefix", "--namespace", "--database", "--undo");
+    private static final List<String> SELECTING =
+            List.of("--prefix", "--only-key", "--namespace", "--database", "--undo");
 
     private static final List<String> ONLY_PARTIAL =
             List.of("--as", "--etcd-prefix", "--no-delete", "--while-terminating", "--undo-dir", "--no-undo");
@@ -42,6 +44,9 @@ final class PartialRestore {
             paramLabel = "PREFIX",
             description = "Restore only the keys with this prefix. Repeatable.")
     List<String> prefixes = new ArrayList<>();
+
+    @Option(names = "--only-key", paramLabel = "KEY", description = "Restore only this key. Repeatable.")
+    List<String> singleKeys = new ArrayList<>();
 
     @Option(
             names = "--namespace",
@@ -90,6 +95,7 @@ final class PartialRestore {
     void validate(RestoreCommand command) {
         Predicate<String> typed = command.spec.commandLine().getParseResult()::hasMatchedOption;
         prefixes = typed.test("--prefix") ? prefixes : List.of();
+        singleKeys = typed.test("--only-key") ? singleKeys : List.of();
         namespaces = typed.test("--namespace") ? namespaces : List.of();
         databases = typed.test("--database") ? databases.stream().distinct().toList() : List.of();
         newName = typed.test("--as") ? newName : null;
@@ -108,14 +114,14 @@ final class PartialRestore {
                 wholeOnly);
         if (undo) {
             reject(
-                    Stream.of("--prefix", "--namespace", "--database", "--no-delete")
+                    Stream.of("--prefix", "--only-key", "--namespace", "--database", "--no-delete")
                             .filter(typed),
                     " cannot be used with --undo");
         }
         if (namespaces.isEmpty()) {
             reject(Stream.of("--etcd-prefix", "--while-terminating").filter(typed), " requires --namespace");
         }
-        if (typed.test("--no-delete") && namespaces.isEmpty() && prefixes.isEmpty()) {
+        if (typed.test("--no-delete") && namespaces.isEmpty() && prefixes.isEmpty() && singleKeys.isEmpty()) {
             throw usage("--no-delete requires --prefix or --namespace");
         }
         if (noUndo && typed.test("--undo-dir")) {
@@ -189,7 +195,8 @@ final class PartialRestore {
                 // as the API server does, add the first slash and ignore repeated slashes
                 etcdPrefixes.stream()
                         .map(prefix -> ("/" + prefix + "/").replaceAll("/+", "/"))
-                        .toList());
+                        .toList(),
+                Set.copyOf(singleKeys.stream().map(KeyText::parse).toList()));
     }
 
     /**

@@ -120,7 +120,10 @@ final class PartialRestoreDialog {
 
     private void preview(ChangeSummary keys, List<DatabasePlan.Step> databases) {
 
-        if (keys.total() > 0 || !options.prefixes.isEmpty() || !options.namespaces.isEmpty()) {
+        if (keys.total() > 0
+                || !options.prefixes.isEmpty()
+                || !options.singleKeys.isEmpty()
+                || !options.namespaces.isEmpty()) {
             KeyPreview.of(keys).print(progress);
         }
         if (keys.deleted() > 0 && !options.undo) {

@@ -15,12 +15,16 @@ import io.quorlite.agent.data.restore.SurvivorRecovery;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.host.config.TextFile;
+import io.quorlite.agent.node.CorruptionAdvice;
 import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.internal.storage.directory.DirectoryInUseException;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +40,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             RecoverCommand.Inspect.class,
             RecoverCommand.ForceSingle.class,
+            SalvageCommand.class,
             SetAddressesCommand.class,
             ToEtcdCommand.class
         })
@@ -45,14 +50,25 @@ public final class RecoverCommand extends GroupCommand {
     static final class Inspect extends AgentCommand {
         @Override
         public ExitCode execute() throws Exception {
-            LogEnd replica = StoppedReplica.in(folder()).end();
+            LogEnd replica;
+            String problem;
+            try {
+                replica = StoppedReplica.in(folder()).end();
+                problem = QuorumLoss.isKnownWrong(folder().root()) ? divergenceWarning(replica) : "";
+            } catch (IOException | AgentException e) {
+                if (e instanceof DirectoryInUseException || !folder().hasData()) {
+                    throw e;
+                }
+                replica = StoppedReplica.remainsIn(folder()).end();
+                problem = hint("This position comes from the readable files only: " + ErrorTranslator.describe(e));
+            }
             if (global.output.isMachine()) {
                 printResult("Replica", replica);
             } else {
                 out().print(table(List.of(replica)));
             }
-            if (QuorumLoss.isKnownWrong(folder().root())) {
-                err().println(divergenceWarning(replica)); // on stderr, so it is seen even if stdout is redirected
+            if (!problem.isEmpty()) {
+                err().println(problem); // on stderr, so it is seen even if stdout is redirected
             }
             return ExitCode.OK;
         }
@@ -177,7 +193,12 @@ public final class RecoverCommand extends GroupCommand {
             DataFolder folder = replica.folder();
             LogEnd own = replica.end();
             SurvivorRecovery survivor = new SurvivorRecovery(folder, replica.position());
-            RecoverySequence.Report report = RecoverySequence.run(survivor, () -> accepted);
+            RecoverySequence.Report report;
+            try {
+                report = RecoverySequence.run(survivor, () -> accepted);
+            } catch (CorruptDatabaseException e) {
+                throw CorruptionAdvice.explain(folder, e);
+            }
             String clusterId = survivor.clusterId();
             progress.done("new cluster", clusterId + " (was " + own.clusterId() + ")");
             if (survivor.oldCertificates() != null) {
@@ -213,29 +234,29 @@ public final class RecoverCommand extends GroupCommand {
                             leftBehind.stream().map(Member::name).toList(),
                             report));
         }
+    }
 
-        /**
-         * Returns the instructions for stopping and resetting the old cluster's other members. The caller prints the
-         * instructions before it starts the recovered node, so that the operator sees them even if the start fails. The
-         * other members could cause a split brain in either case.
-         */
-        private static String retirementInstructions(List<Member> leftBehind) {
-            if (leftBehind.isEmpty()) {
-                return "The old cluster had no other members.";
-            }
-            StringBuilder text = new StringBuilder(
-                    "The old cluster's other members must not start with their old data: a quorum of them"
-                            + " could continue without this node (split brain). Members that reach this node detect the"
-                            + " recovery and stop. To be safe, run these commands on each host before its node starts"
-                            + " (add --data-dir if it is not the default):");
-            for (Member member : leftBehind) {
-                text.append("\n  ")
-                        .append(Suggestion.on(
-                                member.name() + " at " + member.peerAddress().host(), "stop"))
-                        .append("; ")
-                        .append(Suggestion.on(member.name(), "reset --yes"));
-            }
-            return text.toString();
+    /**
+     * Returns the instructions for stopping and resetting the old cluster's other members. The caller prints the
+     * instructions before it starts the recovered node, so that the operator sees them even if the start fails. The
+     * other members could cause a split brain in either case.
+     */
+    static String retirementInstructions(List<Member> leftBehind) {
+        if (leftBehind.isEmpty()) {
+            return "The old cluster had no other members.";
         }
+        StringBuilder text =
+                new StringBuilder("The old cluster's other members must not start with their old data: a quorum of them"
+                        + " could continue without this node (split brain). Members that reach this node detect the"
+                        + " recovery and stop. To be safe, run these commands on each host before its node starts"
+                        + " (add --data-dir if it is not the default):");
+        for (Member member : leftBehind) {
+            text.append("\n  ")
+                    .append(Suggestion.on(
+                            member.name() + " at " + member.peerAddress().host(), "stop"))
+                    .append("; ")
+                    .append(Suggestion.on(member.name(), "reset --yes"));
+        }
+        return text.toString();
     }
 }

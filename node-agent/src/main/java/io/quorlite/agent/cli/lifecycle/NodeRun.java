@@ -11,15 +11,20 @@ import io.quorlite.agent.host.sysinfo.Port;
 import io.quorlite.agent.node.JoinTicket;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.RunningNode;
+import io.quorlite.agent.node.lifecycle.LastGoodConfig;
+import io.quorlite.agent.node.lifecycle.NodeRepair;
 import io.quorlite.agent.node.lifecycle.NodeSetup;
 import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +37,8 @@ public record NodeRun(
         @Nullable Path dataDirectory, SettingsSource settings, String initialCluster, String initialClusterToken) {
     public static final String INITIAL_CLUSTER_TOKEN = "quorlite-cluster";
 
+    private static final int ADDRESS_WAIT_SECONDS = 45;
+
     /**
      * Runs the node and blocks until it stops.
      *
@@ -39,19 +46,33 @@ public record NodeRun(
      */
     public ExitCode execute(PrintWriter out, @Nullable PrintWriter warnings) throws Exception {
         Path directory = settings.dataDirectory(dataDirectory, DataFolder.RUN_DEFAULT);
+        try {
+            return run(directory, out, warnings);
+        } catch (IOException | AgentException | IllegalArgumentException e) {
+            String advice = new LastGoodConfig(new DataFolder(directory)).advice();
+            AgentException error = ErrorTranslator.toAgentException(e);
+            if (advice.isEmpty() || error.exitCode() == ExitCode.CORRUPTION) {
+                throw e;
+            }
+            throw new AgentException(error.exitCode(), error.code(), error.text(), advice);
+        }
+    }
+
+    private ExitCode run(Path directory, PrintWriter out, @Nullable PrintWriter warnings) throws Exception {
         DataFolder folder = new DataFolder(directory);
         RestoredFolder.finishReplacing(folder);
         folder.requireNotOfEtcd();
         Configuration configuration = settings.load(folder, warnings);
         AgentLogging.setFormat(configuration);
+        new LastGoodConfig(folder).requireTlsMode(configuration);
         if (configuration.isSecured() && !folder.isInitialised()) {
             throw new AgentException(
                     ExitCode.USAGE,
                     "No node found in " + directory + ". Create one: node-agent init, or node-agent join <token>");
         }
         NodeSettings node = node(configuration, directory);
-        requireFree(node);
-        if (restoreIfFounding(folder, configuration, node)) {
+        requireFree(node, warnings);
+        if (!new NodeRepair(folder, node).isRejoining() && restoreIfFounding(folder, configuration, node)) {
             configuration = settings.load(folder, null);
             node = node(configuration, directory);
         }
@@ -63,6 +84,8 @@ public record NodeRun(
                     node(again, directory); // throws if the reloaded configuration is invalid
                     return again;
                 },
+                again -> node(again, directory),
+                new NodeRepair(folder, node),
                 out);
     }
 
@@ -99,7 +122,7 @@ public record NodeRun(
      * Checks that the node's ports are free, before the node opens its data. If a port is in use, the error suggests a
      * remedy and has an exit code after which a process supervisor retries the start.
      */
-    private static void requireFree(NodeSettings node) {
+    private static void requireFree(NodeSettings node, @Nullable PrintWriter warnings) throws InterruptedException {
         for (Port port : NodeSetup.ports(node)) {
             boolean used = port.option().equals(SettingKey.LISTEN_CLIENT.option())
                     || node.secured()
@@ -107,6 +130,9 @@ public record NodeRun(
                             && !node.peers().isEmpty());
             if (!used) {
                 continue;
+            }
+            if (System.getenv("INVOCATION_ID") != null || System.getenv("RC_SVCNAME") != null) {
+                awaitAddress(port.address().host(), warnings);
             }
             Finding finding = HostChecks.port(port);
             if (finding.verdict() == Finding.Verdict.REJECT) {
@@ -116,6 +142,20 @@ public record NodeRun(
                         "The node did not start: " + finding.name() + " is " + finding.value() + ".",
                         finding.advice());
             }
+        }
+    }
+
+    /** Waits for an address that this host does not have yet, as after a site's power cut. If the wait expires, the start fails and the service manager repeats it. */
+    private static void awaitAddress(String host, @Nullable PrintWriter warnings) throws InterruptedException {
+        Port any = new Port("", new PeerAddress(host, 0));
+        for (int second = 0;
+                second < ADDRESS_WAIT_SECONDS && HostChecks.port(any).verdict() == Finding.Verdict.REJECT;
+                second++) {
+            if (second == 0 && warnings != null) {
+                warnings.println("Waiting for this host to get the address " + host);
+                warnings.flush();
+            }
+            TimeUnit.SECONDS.sleep(1);
         }
     }
 }

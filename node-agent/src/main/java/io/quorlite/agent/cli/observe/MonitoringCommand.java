@@ -21,6 +21,7 @@ import io.quorlite.agent.observe.monitoring.ScrapeConfiguration;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.members.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,7 +85,7 @@ public final class MonitoringCommand extends GroupCommand {
             }
             Outcome certificate =
                     scrape.tls() != null && scrape.tls().key().equals(own.keyFile()) ? provide(node, own) : null;
-            Files.createDirectories(target);
+            DurableFile.createDirectories(target);
             List<Path> written = new ArrayList<>();
             for (ExportedFile file : files) {
                 written.add(file.write(target));

@@ -144,7 +144,7 @@ public final class ExternalDirectory {
      */
     public void stage(PrivateKey key) throws IOException {
         if (!Files.exists(directory)) {
-            Files.createDirectories(directory.toAbsolutePath().resolveSibling(""));
+            DurableFile.createDirectories(directory.toAbsolutePath().resolveSibling(""));
             DurableFile.makePrivateDirectory(directory);
             created = true;
         }

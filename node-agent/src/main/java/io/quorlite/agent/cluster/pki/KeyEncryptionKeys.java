@@ -83,9 +83,7 @@ public final class KeyEncryptionKeys {
             }
         }
         if (signing != null) {
-            if (!directory.keyEncryptionKey().equals(Optional.of(signing))) {
-                directory.store(signing);
-            }
+            directory.store(signing);
             if (all.size() == 1) {
                 directory.deleteRotationKeys();
             }

@@ -2,9 +2,11 @@ package io.quorlite.agent.cluster.pki;
 
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -13,11 +15,12 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +31,7 @@ import java.util.stream.Stream;
  * node.crt    node.key    this node's certificate, followed by its CA's certificate
  * client.crt  client.key  for clients of the etcd API, such as kube-apiserver
  * admin.crt   admin.key   for operators
- * kek                     the key-encryption key for the CA's private key
+ * kek         kek.spare   the key-encryption key for the CA's private key, twice
  * kek-*                   the key-encryption key of each CA during a rotation
  * join.key                a joining node's key, until the node is a member
  * former-cluster          the old cluster's ID, from a forced recovery until the next start
@@ -42,6 +45,7 @@ import java.util.stream.Stream;
 public final class PkiDirectory {
     private static final String CA_FILE = "ca.crt";
     private static final String KEK = "kek";
+    private static final String SPARE_KEK = "kek.spare";
     private static final String ROTATION_KEK_PREFIX = "kek-";
     private static final String JOIN_KEY = "join.key";
     private static final String FORMER_CLUSTER = "former-cluster";
@@ -77,7 +81,7 @@ public final class PkiDirectory {
         }
         try {
             return Pem.certificates(Files.readString(file));
-        } catch (CertificateException e) {
+        } catch (CertificateException | CharacterCodingException e) {
             throw new IOException(file + " contains no readable certificates", e);
         }
     }
@@ -98,10 +102,13 @@ public final class PkiDirectory {
         }
         try {
             List<X509Certificate> chain = Pem.certificates(Files.readString(file));
+            if (chain.size() > 1) {
+                chain.get(0).verify(chain.get(1).getPublicKey());
+            }
             return Optional.of(new Credentials(keyOf(role, chain.get(0).getPublicKey()), chain));
         } catch (NoSuchFileException e) {
             throw new IOException("the private key " + e.getFile() + " for the certificate " + file + " is missing", e);
-        } catch (CertificateException e) {
+        } catch (GeneralSecurityException | CharacterCodingException | IllegalArgumentException e) {
             throw new IOException("cannot load the certificate " + file + " and its key: " + e.getMessage(), e);
         }
     }
@@ -158,7 +165,7 @@ public final class PkiDirectory {
             for (String suffix : List.of(".crt", ".key")) {
                 Path file = directory.resolve(role.label() + suffix);
                 if (Files.exists(file)) {
-                    Files.move(file, aside.resolve(role.label() + suffix));
+                    DurableFile.rename(file, aside.resolve(role.label() + suffix));
                 }
             }
         }
@@ -191,15 +198,16 @@ public final class PkiDirectory {
         }
         DurableFile.delete(directory.resolve(CA_FILE));
         deleteRotationKeys();
+        DurableFile.delete(directory.resolve(SPARE_KEK));
         DurableFile.delete(directory.resolve(KEK));
     }
 
     /**
-     * Returns whether the file {@code kek} exists. It holds the key-encryption key, without which the CA's private key
+     * Returns whether the file {@code kek} or its spare copy exists. It holds the key-encryption key, without which the CA's private key
      * cannot be decrypted.
      */
     public boolean hasKeyEncryptionKey() {
-        return Files.exists(directory.resolve(KEK));
+        return Files.exists(directory.resolve(KEK)) || Files.exists(directory.resolve(SPARE_KEK));
     }
 
     public Optional<KeyEncryptionKey> keyEncryptionKey() throws IOException {
@@ -212,27 +220,37 @@ public final class PkiDirectory {
     }
 
     public void store(KeyEncryptionKey kek) throws IOException {
-        write(KEK, kek.text() + "\n", DurableFile.OWNER_ONLY);
+        for (String name : List.of(KEK, SPARE_KEK)) {
+            if (!readKey(directory.resolve(name)).equals(Optional.of(kek))) {
+                write(name, kek.text() + "\n", DurableFile.OWNER_ONLY);
+            }
+        }
+    }
+
+    /** Reads a key-encryption key. Returns empty if the file is missing or malformed. */
+    private static Optional<KeyEncryptionKey> readKey(Path file) throws IOException {
+        try {
+            return Optional.of(KeyEncryptionKey.parse(Files.readString(file)));
+        } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns all stored key-encryption keys, starting with that of the signing CA. */
     List<KeyEncryptionKey> keyEncryptionKeys() throws IOException {
-        List<KeyEncryptionKey> keys =
-                new ArrayList<>(keyEncryptionKey().stream().toList());
+        Set<KeyEncryptionKey> keys = new LinkedHashSet<>();
+        readKey(directory.resolve(KEK)).ifPresent(keys::add);
+        readKey(directory.resolve(SPARE_KEK)).ifPresent(keys::add);
         for (Path file : rotationKeys()) {
-            try {
-                keys.add(KeyEncryptionKey.parse(Files.readString(file)));
-            } catch (NoSuchFileException e) {
-                // another thread has just deleted this key file because it is no longer needed
-            }
+            readKey(file).ifPresent(keys::add);
         }
-        return keys;
+        return List.copyOf(keys);
     }
 
-    /** Stores a CA's key-encryption key in its own {@code kek-*} file, unless that file exists. */
+    /** Stores a CA's key-encryption key in its own {@code kek-*} file, unless that file has it. */
     void store(SpkiPin caPin, KeyEncryptionKey kek) throws IOException {
         String name = ROTATION_KEK_PREFIX + caPin.hex().substring(0, 16);
-        if (!Files.exists(directory.resolve(name))) {
+        if (!readKey(directory.resolve(name)).equals(Optional.of(kek))) {
             write(name, kek.text() + "\n", DurableFile.OWNER_ONLY);
         }
     }

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -330,8 +331,11 @@ final class Renewal implements AutoCloseable {
                         .plus(ReloadingTrust.CLOCK_SKEW_TOLERANCE)
                         .isBefore(certificate.getNotBefore().toInstant())
                 && !isClockBehind();
+        boolean corruptIssuer =
+                !caRecords.trusted().isEmpty() && Collections.disjoint(credentials.chain(), caRecords.trusted());
         return late
                 || early
+                || corruptIssuer
                 || !isIssuedBySigningCa(credentials)
                 || !LeafCertificates.hasHosts(certificate, settings.hosts());
     }

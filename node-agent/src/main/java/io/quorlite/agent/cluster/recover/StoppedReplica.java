@@ -5,6 +5,7 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.CorruptionAdvice;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.Peers;
 import io.quorlite.agent.support.error.AgentException;
@@ -13,6 +14,8 @@ import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.internal.salvage.Salvage;
+import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -31,7 +34,20 @@ public record StoppedReplica(DataFolder folder, LogPosition position) {
     /** @throws AgentException if the node is running */
     public static StoppedReplica in(DataFolder folder) throws IOException {
         requireStopped(folder.root());
-        return new StoppedReplica(folder, QuorumLoss.inspect(folder.root()));
+        try {
+            return new StoppedReplica(folder, QuorumLoss.inspect(folder.root()));
+        } catch (IOException | StorageException e) {
+            if (CorruptionAdvice.isCorruption(e)) {
+                throw CorruptionAdvice.explain(folder, e);
+            }
+            throw e;
+        }
+    }
+
+    /** Reads as much of a stopped node's position as its files allow. */
+    public static StoppedReplica remainsIn(DataFolder folder) throws IOException {
+        requireStopped(folder.root());
+        return new StoppedReplica(folder, new Salvage(folder.root()).position());
     }
 
     static void requireStopped(Path directory) throws IOException {

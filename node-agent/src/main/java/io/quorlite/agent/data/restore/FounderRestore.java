@@ -164,7 +164,7 @@ public final class FounderRestore {
 
     private void restore(ContinuousSettings backup, DatastoreConfig member) throws IOException, InterruptedException {
         LOG.warn("this node has no data, and restores the backup in {}", backup.target());
-        Files.createDirectories(folder.root());
+        DurableFile.createDirectories(folder.root());
         Recovery.Options options = Recovery.Options.of(
                 ContinuousSettings.bootstrapTimeline(configuration).orElseThrow(), false);
         BackupOpener opener = new BackupOpener(

@@ -49,10 +49,11 @@ public final class KeyPlan implements AutoCloseable {
      */
     public void compare(FileKeys backup, KeySelection given, boolean deletes, Runnable step)
             throws IOException, SQLException {
-        KeySelection selection =
-                given.namespaces().isEmpty() || !given.etcdPrefixes().isEmpty()
-                        ? given
-                        : new KeySelection(given.prefixes(), given.namespaces(), List.of(onlyApiServer(backup, step)));
+        KeySelection selection = given.namespaces().isEmpty()
+                        || !given.etcdPrefixes().isEmpty()
+                ? given
+                : new KeySelection(
+                        given.prefixes(), given.namespaces(), List.of(onlyApiServer(backup, step)), given.keys());
         scannedPrefixes.addAll(selection.scannedPrefixes());
         etcdPrefixes.addAll(selection.etcdPrefixes());
         if (!selection.isEmpty()) {
@@ -132,6 +133,13 @@ public final class KeyPlan implements AutoCloseable {
 
     /** Rejects a selection that is probably mistyped. Restoring it would only delete keys. */
     private void requireMatches(KeySelection selection) {
+        boolean anyKey = selection.keys().isEmpty();
+        for (Bytes key : selection.keys()) {
+            anyKey = anyKey || anyWanted(key, key::equals);
+        }
+        if (!anyKey) {
+            throw noMatch("none of the keys that --only-key names", "");
+        }
         for (Bytes prefix : selection.prefixes()) {
             if (!anyWanted(prefix, key -> true)) {
                 throw noMatch("no key with the prefix " + KeyText.of(prefix), "");

@@ -5,6 +5,7 @@ import io.quorlite.agent.support.kubernetes.KubernetesKey;
 import io.quorlite.mvcc.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param prefixes key prefixes
  * @param namespaces names of Kubernetes namespaces
  * @param etcdPrefixes the prefixes of the API servers whose namespaces are meant, each with a final slash
+ * @param keys single keys
  */
-public record KeySelection(List<Bytes> prefixes, List<String> namespaces, List<String> etcdPrefixes) {
+public record KeySelection(List<Bytes> prefixes, List<String> namespaces, List<String> etcdPrefixes, Set<Bytes> keys) {
     boolean isEmpty() {
-        return prefixes.isEmpty() && namespaces.isEmpty();
+        return keys.isEmpty() && prefixes.isEmpty() && namespaces.isEmpty();
     }
 
     boolean contains(Bytes key) {
-        return prefixes.stream().anyMatch(key::startsWith) || namespaceOf(key) != null;
+        return keys.contains(key) || prefixes.stream().anyMatch(key::startsWith) || namespaceOf(key) != null;
     }
 
     /** Returns the selected namespace that the key belongs to or whose Namespace object it is, or null. */
@@ -48,6 +50,7 @@ public record KeySelection(List<Bytes> prefixes, List<String> namespaces, List<S
     /** Returns prefixes that do not overlap and that cover all selected keys. */
     List<Bytes> scannedPrefixes() {
         SortedSet<Bytes> all = new TreeSet<>(prefixes);
+        all.addAll(keys);
         if (!namespaces.isEmpty()) {
             etcdPrefixes.forEach(prefix -> all.add(KeyText.parse(prefix)));
         }

@@ -179,7 +179,7 @@ public final class StoppedRestore implements RecoverySequence.Way {
     public Inventory validate() {
         var unused = firstRevision();
         if (!choices.othersRunning) {
-            requireOthersStopped();
+            requireStopped(others, ". To override: --others-running");
         }
         return inventory;
     }
@@ -231,7 +231,7 @@ public final class StoppedRestore implements RecoverySequence.Way {
      * Refuses to restore a stopped node if another member of its old cluster is running, because the old and the new
      * cluster would then both accept writes.
      */
-    private void requireOthersStopped() {
+    public static void requireStopped(List<Member> others, String moreAdvice) {
         for (Member other : others) {
             if (Peers.acceptsConnections(other.peerAddress(), CONNECT_MILLIS)) {
                 throw new AgentException(
@@ -240,7 +240,7 @@ public final class StoppedRestore implements RecoverySequence.Way {
                         "Refused: " + other.name() + " at "
                                 + other.peerAddress().host()
                                 + " is still running, and would continue as the old cluster.",
-                        "Stop it first: " + Suggestion.on(other.name(), "stop") + ". To override: --others-running");
+                        "Stop it first: " + Suggestion.on(other.name(), "stop") + moreAdvice);
             }
         }
     }

@@ -180,7 +180,7 @@ public final class ConfigFiles {
      */
     public static void set(Path file, Map<SettingKey, String> values) throws IOException {
         Path dropIn = dropInOfSet(file);
-        Files.createDirectories(dropIn.toAbsolutePath().getParent());
+        DurableFile.createDirectories(dropIn.toAbsolutePath().resolveSibling(""));
         Map<SettingKey, String> all = new EnumMap<>(SettingKey.class);
         if (Files.exists(dropIn)) {
             all.putAll(read(dropIn));

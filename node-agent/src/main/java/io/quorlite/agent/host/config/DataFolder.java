@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * peers                    the other members, for the next start
  * backup-settings          the cluster's settings, for commands
  * memory                   the heap and memory profile of the last start
+ * config.last-good/        the configuration files of the last start
+ * rejoin                   the join token of a node that is replacing its corrupt data
  * restoring                marks a founder's unfinished restore
  * upgrade/                 the progress of an upgrade, and the data for a rollback
  * etcd-command             marks a node that runs as the etcd command
@@ -272,7 +274,7 @@ public record DataFolder(Path root) {
             return Optional.empty();
         }
         String key = "cluster-id ";
-        return Files.readAllLines(identity).stream()
+        return Files.readAllLines(identity, StandardCharsets.ISO_8859_1).stream()
                 .filter(line -> line.startsWith(key))
                 .map(line -> line.substring(key.length()).strip())
                 .findFirst();

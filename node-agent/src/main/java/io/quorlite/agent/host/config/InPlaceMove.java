@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -24,17 +23,21 @@ import org.jspecify.annotations.Nullable;
  * line if there is none).
  */
 public final class InPlaceMove {
-    private static final String JOURNAL = ".moving";
+    public static final String JOURNAL = ".moving";
     private static final String OLD_OUT = "out";
     private static final String NODE_OUT = "node-out";
+    private static final String DATA_OUT = "data-out";
     private static final String NEW_IN = "in";
+
+    /** Matches the names of the datastore's own files. */
+    private static final Pattern DATA_FILES = Pattern.compile("VERSION|identity.*|raft.*|db|staging|founding");
 
     /**
      * Matches the file names of a node's data and identity. It does not match the node's settings, etcd's files or the
      * operator's files.
      */
     private static final Pattern NODE_FILES = Pattern.compile(
-            "VERSION|identity.*|raft|db|backups|staging|reserve|founding"
+            "VERSION|identity.*|raft.*|db|backups|staging|reserve|founding"
                     + "|removed|peers|cluster-over|backup-settings|upgrade|copy-.*|etcd-command|etcd-takeover|etcd-before-takeover");
 
     /**
@@ -111,6 +114,21 @@ public final class InPlaceMove {
         return aside;
     }
 
+    /** Replaces only the datastore's files with those in the subdirectory {@code staging}, and returns the subdirectory with the old files. The caller holds the data directory's lock. */
+    public static Path replaceData(Path root, Path staging) throws IOException {
+        Path aside = unused(root.resolve("old-"));
+        write(root, DATA_OUT, String.valueOf(aside.getFileName()), String.valueOf(staging.getFileName()));
+        finish(root);
+        return aside;
+    }
+
+    /** Adds the files of the subdirectory {@code staging} to a data directory that has no node. The caller holds the data directory's lock. */
+    public static void moveIn(Path root, Path staging) throws IOException {
+        String name = String.valueOf(staging.getFileName());
+        write(root, NEW_IN, name, name);
+        finish(root);
+    }
+
     /** Returns a path that does not exist yet: {@code prefix} followed by a timestamp and, if needed, a counter. */
     public static Path unused(Path prefix) {
         String name = prefix + LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
@@ -128,7 +146,7 @@ public final class InPlaceMove {
     public static void finish(Path root) throws IOException {
         List<String> journal = Files.readAllLines(root.resolve(JOURNAL));
         if (journal.size() != 3
-                || !List.of(OLD_OUT, NODE_OUT, NEW_IN).contains(journal.get(0))
+                || !List.of(OLD_OUT, NODE_OUT, DATA_OUT, NEW_IN).contains(journal.get(0))
                 || !FIXED.matcher(journal.get(1)).matches()
                 || !(journal.get(2).isEmpty() || FIXED.matcher(journal.get(2)).matches())) {
             throw new IOException("cannot finish moving the data in " + root + ", because the journal file " + JOURNAL
@@ -137,7 +155,14 @@ public final class InPlaceMove {
         if (!journal.get(0).equals(NEW_IN)) {
             Path aside = root.resolve(journal.get(1));
             DurableFile.makePrivateDirectory(aside);
-            moveEntries(root, aside, journal.get(0).equals(NODE_OUT) ? NODE_FILES.asMatchPredicate() : name -> true);
+            moveEntries(
+                    root,
+                    aside,
+                    switch (journal.get(0)) {
+                        case NODE_OUT -> NODE_FILES.asMatchPredicate();
+                        case DATA_OUT -> DATA_FILES.asMatchPredicate();
+                        default -> name -> true;
+                    });
             write(root, NEW_IN, journal.get(1), journal.get(2));
         }
         Path staging = root.resolve(journal.get(2));
@@ -156,12 +181,16 @@ public final class InPlaceMove {
     private static void moveEntries(Path from, Path to, Predicate<String> selected) throws IOException {
         for (Path entry : entries(from)) {
             String name = String.valueOf(entry.getFileName());
-            if (selected.test(name)) {
-                Files.move(entry, to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            if (!selected.test(name)) {
+                continue;
+            }
+            if (Files.isDirectory(to.resolve(name))) {
+                moveEntries(entry, to.resolve(name), any -> true);
+                Files.delete(entry);
+            } else {
+                DurableFile.rename(entry, to.resolve(name));
             }
         }
-        DurableFile.syncDirectory(to);
-        DurableFile.syncDirectory(from);
     }
 
     private static List<Path> entries(Path directory) throws IOException {

@@ -1,12 +1,13 @@
 package io.quorlite.agent.host.service;
 
 import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -70,11 +71,12 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 + "Description=Quorlite node agent (" + root.toString().replace("%", "%%") + ")\n"
                 + "After=network-online.target time-sync.target\n"
                 + "Wants=network-online.target\n"
-                + "StartLimitIntervalSec=60\n"
-                + "StartLimitBurst=10\n"
+                + "RequiresMountsFor=" + unitWord(root) + "\n"
+                + "# Keep retrying: an address, a port or disk space may become available at any time\n"
+                + "StartLimitIntervalSec=0\n"
                 + "# Start only after init or join; otherwise a new standalone node would be created\n"
                 + condition(folder.config())
-                + condition(root.resolve("identity"))
+                + condition(root.resolve("identity")) + condition(root.resolve(InPlaceMove.JOURNAL))
                 + "\n"
                 + "[Service]\n"
                 + "Type=exec\n"
@@ -156,8 +158,7 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 + "output_log=" + assigned(shellWord(folder.log())) + "\n"
                 + "error_log=" + assigned(shellWord(folder.log())) + "\n"
                 + "respawn_delay=2\n"
-                + "respawn_max=10\n"
-                + "respawn_period=60\n"
+                + "respawn_max=10\n" + "respawn_period=60\n"
                 + "# On SIGTERM the node transfers leadership and its voter role, then exits\n"
                 + "retry=\"TERM/" + STOP_SECONDS + "/KILL/5\"\n"
                 + "rc_ulimit=\"-n 65536\"\n"
@@ -266,10 +267,7 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                     path + " already exists and belongs to another data directory.",
                     "Remove that file, or rename this data directory.");
         }
-        Files.writeString(path, content);
-        if (executable) {
-            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
-        }
+        DurableFile.replace(path, content, executable ? "rwxr-xr-x" : DurableFile.READABLE);
         for (List<String> command : enable) {
             InstalledService.run(command);
         }

@@ -16,6 +16,7 @@ import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.progress.ProgressListener;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -49,13 +50,25 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
     public static Optional<JoinAdmission> obtain(
             DataFolder folder, NodeSetup setup, JoinToken parsed, Duration limit, ProgressListener progress)
             throws IOException, CertificateException {
+        return obtain(folder, setup, setup.node(), parsed, limit, progress);
+    }
+
+    /** @param setup null for a node that has its configuration already */
+    static Optional<JoinAdmission> obtain(
+            DataFolder folder,
+            @Nullable NodeSetup setup,
+            NodeSettings node,
+            JoinToken parsed,
+            Duration limit,
+            ProgressListener progress)
+            throws IOException, CertificateException {
         PkiDirectory pki = new PkiDirectory(folder.pki());
         if (JoinTicket.read(folder).isPresent() && pki.hasNode()) {
             progress.done("earlier attempt found", "the cluster has already admitted this node; resuming the join");
             return Optional.empty();
         }
-        Files.createDirectories(folder.root());
-        NodeSettings node = setup.node();
+        DurableFile.createDirectories(folder.root());
+
         KeyPair keys = pki.joinKeys();
         AtomicReference<PeerAddress> reached = new AtomicReference<>();
         JoinExchange exchange = new JoinExchange(parsed, InstantSource.system(), endpoint -> {
@@ -63,12 +76,12 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
                 progress.done(endpoint + " reached, CA verified", "");
             }
         });
-        String request = Base64.getEncoder().encodeToString(CertificateRequests.create(keys, setup.name()));
+        String request = Base64.getEncoder().encodeToString(CertificateRequests.create(keys, node.name()));
         JoinGrant grant;
         try {
-            grant = exchange.send(millis -> request(parsed, request, setup, node, millis, folder, limit), limit);
+            grant = exchange.send(millis -> request(parsed, request, node, millis, folder, limit), limit);
         } catch (AgentException e) {
-            if (e.exitCode() != ExitCode.TIMEOUT) {
+            if (e.exitCode() != ExitCode.TIMEOUT && setup != null) {
                 // the cluster did not admit this node, so delete the key pair and empty directories
                 cleanUp(folder, pki);
             }
@@ -76,7 +89,9 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
         }
         progress.done("version " + Version.current() + " is compatible with cluster " + grant.version(), "");
         new JoinTicket(grant.clusterId(), grant.memberId()).write(folder);
-        setup.write();
+        if (setup != null) {
+            setup.write();
+        }
         try (NodeSecurity security = NodeSecurity.open(pki, InstantSource.system())) {
             grant.store(security, keys);
             Duration validity = security.certificate()
@@ -84,7 +99,7 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
                             Duration.between(Instant.now(), own.getNotAfter().toInstant()))
                     .orElse(Duration.ZERO);
             progress.done(
-                    "certificate issued for " + setup.name() + " (expires in "
+                    "certificate issued for " + node.name() + " (expires in "
                             + DurationText.format(validity.plusSeconds(60)) + ", renews itself)",
                     "");
         }
@@ -94,7 +109,6 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
     private static JoinRequest request(
             JoinToken parsed,
             String certificateRequest,
-            NodeSetup setup,
             NodeSettings node,
             long millis,
             DataFolder folder,
@@ -103,12 +117,13 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
                 parsed.id().toString(),
                 parsed.secret().text(),
                 certificateRequest,
-                setup.name(),
-                new PeerAddress(setup.host(), node.listenPeer().port()).toString(),
+                node.name(),
+                new PeerAddress(node.peerAdvertise().host(), node.listenPeer().port()).toString(),
                 node.certificateHosts(),
                 List.of("https://"
                         + new PeerAddress(
-                                setup.host(), node.listenClient().get(0).port())),
+                                node.peerAdvertise().host(),
+                                node.listenClient().get(0).port())),
                 Version.current(),
                 node.failureDomain(),
                 0,

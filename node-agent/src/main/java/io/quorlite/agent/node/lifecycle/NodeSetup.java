@@ -287,8 +287,12 @@ public final class NodeSetup {
      * initialized.
      */
     public void write() throws IOException {
-        Files.createDirectories(folder.root());
-        Files.setPosixFilePermissions(folder.root(), PosixFilePermissions.fromString("rwxr-x---"));
-        DurableFile.replace(folder.config(), ConfigFiles.write(settings));
+        writeTo(folder);
+    }
+
+    void writeTo(DataFolder target) throws IOException {
+        DurableFile.createDirectories(target.root());
+        Files.setPosixFilePermissions(target.root(), PosixFilePermissions.fromString("rwxr-x---"));
+        DurableFile.replace(target.config(), ConfigFiles.write(settings));
     }
 }

@@ -7,6 +7,7 @@ import io.quorlite.agent.host.service.InstalledService.Exit;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.support.error.AgentException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -97,6 +98,10 @@ public final class NodeStart {
     }
 
     private List<String> log() throws IOException {
-        return Files.exists(folder.log()) ? Files.readAllLines(folder.log()) : List.of();
+        return Files.exists(folder.log())
+                ? new String(Files.readAllBytes(folder.log()), StandardCharsets.UTF_8)
+                        .lines()
+                        .toList()
+                : List.of();
     }
 }

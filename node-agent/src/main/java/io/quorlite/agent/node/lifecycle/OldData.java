@@ -13,8 +13,10 @@ import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,24 +122,9 @@ public final class OldData {
         }
     }
 
-    /**
-     * Moves the data directory aside, renames the directory {@code staging} to take its path, and returns the old
-     * data's new location. If renaming {@code staging} fails, the old directory is moved back.
-     */
+    /** Moves the data directory aside, renames the directory {@code staging} to take its path, and returns the old data's new location. If renaming {@code staging} fails, the old directory is moved back. */
     public static Path replace(DataFolder folder, DataFolder staging) throws IOException {
-        if (InPlaceMove.isNeeded(folder.root())) {
-            return moveInPlace(folder, staging.root());
-        }
-        Path aside = moveAside(folder);
-        try {
-            DurableFile.rename(staging.root(), folder.root());
-            return aside;
-        } catch (IOException e) {
-            if (Files.notExists(folder.root())) {
-                DurableFile.rename(aside, folder.root());
-            }
-            throw e;
-        }
+        return moveAside(folder, staging.root());
     }
 
     /**
@@ -147,7 +134,7 @@ public final class OldData {
     public static void finishReplacing(DataFolder folder) throws IOException {
         DataFolder staging = stagingFolder(folder);
         if (Files.notExists(folder.root()) && JoinTicket.read(staging).isPresent()) {
-            Files.move(staging.root(), folder.root(), StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.rename(staging.root(), folder.root());
         }
     }
 
@@ -165,13 +152,22 @@ public final class OldData {
      * lock first, so the move fails if any process uses the directory, even one without a PID file.
      */
     public static Path moveAside(DataFolder folder) throws IOException {
+        return moveAside(folder, null);
+    }
+
+    private static Path moveAside(DataFolder folder, @Nullable Path staging) throws IOException {
         if (InPlaceMove.isNeeded(folder.root())) {
-            return moveInPlace(folder, null);
+            return moveInPlace(folder, staging);
         }
         Path aside =
                 InPlaceMove.unused(folder.root().resolveSibling(folder.root().getFileName() + ".old-"));
         try (DirectoryLock directoryLock = lock(folder)) {
-            return Files.move(folder.root(), aside, StandardCopyOption.ATOMIC_MOVE);
+            if (staging == null) {
+                DurableFile.rename(folder.root(), aside);
+            } else {
+                DurableFile.swap(folder.root(), aside, staging);
+            }
+            return aside;
         } catch (IOException e) {
             throw new AgentException(
                     ExitCode.INTERNAL_ERROR,
@@ -200,5 +196,28 @@ public final class OldData {
     /** Returns the abbreviated ID of the cluster whose data is in {@code folder}, or "unknown". */
     private static String cluster(DataFolder folder) throws IOException {
         return folder.clusterId().map(LeafIdentity::shortId).orElse("unknown");
+    }
+
+    /**
+     * Gives the restored files the owner and group of the old data directory, because root may be restoring a node that
+     * runs as a service account.
+     */
+    public static void copyOwnership(DataFolder folder, DataFolder staging) throws IOException {
+        PosixFileAttributes old = Files.readAttributes(folder.root(), PosixFileAttributes.class);
+        if (old.owner().equals(Files.getOwner(staging.root()))) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(staging.root())) {
+            for (Path file : files.toList()) {
+                PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+                view.setOwner(old.owner());
+                view.setGroup(old.group());
+            }
+        }
+    }
+
+    /** Returns the staging directory for files that {@link InPlaceMove} adds to the data directory. */
+    public static DataFolder innerStagingFolder(DataFolder folder) {
+        return new DataFolder(folder.root().resolve(".restoring"));
     }
 }

@@ -6,13 +6,12 @@ import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -20,19 +19,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a node's data directory from a backup. If a node already exists, the new data is built in a staging directory,
+ * Builds a node's data directory from a backup. The new data is built in a staging directory,
  * which replaces the data directory only when complete. The old data is moved aside, not deleted.
  */
 public final class RestoredFolder implements RestoreDestination {
 
     private final DataFolder folder;
     private final DataFolder staging;
+    private final boolean replaces;
     private final @Nullable NodeSetup setup; // null if the node already has a configuration
 
     private RestoredFolder(DataFolder folder, DataFolder staging, @Nullable NodeSetup setup) {
         this.folder = folder;
         this.staging = staging;
         this.setup = setup;
+        this.replaces = folder.hasData() || folder.isInitialised();
     }
 
     /**
@@ -44,11 +45,11 @@ public final class RestoredFolder implements RestoreDestination {
     public static RestoredFolder of(DataFolder folder, Map<SettingKey, String> given) throws IOException {
         boolean replaces = folder.hasData() || folder.isInitialised();
 
-        DataFolder staging = replaces ? stagingFolder(folder) : folder;
+        DataFolder staging = replaces ? stagingFolder(folder) : OldData.innerStagingFolder(folder);
         if (folder.isInitialised()) {
             return new RestoredFolder(folder, staging, null);
         }
-        NodeSetup setup = NodeSetup.of(staging, given);
+        NodeSetup setup = NodeSetup.of(replaces ? staging : folder, given);
         var unused = setup.checkHost();
         return new RestoredFolder(folder, staging, setup);
     }
@@ -77,7 +78,7 @@ public final class RestoredFolder implements RestoreDestination {
     }
 
     public boolean replacesData() {
-        return !staging.equals(folder);
+        return replaces;
     }
 
     @Override
@@ -93,17 +94,17 @@ public final class RestoredFolder implements RestoreDestination {
     @Override
     public @Nullable Path make(Data data, Map<SettingKey, String> added) throws IOException {
         NodeSettings settings = settings(configuration());
-        if (replacesData()) {
-            delete(staging.root(), List.of()); // delete files that an interrupted restore left in the staging directory
+        if (!replaces && Files.exists(folder.root().resolve("db/quorlite.db"))) {
+            throw new IOException("the directory " + folder.root() + " already contains data; use an empty directory");
         }
-        boolean existed = Files.exists(staging.root());
-        List<Path> before = entries(staging.root());
+        FileTrees.delete(staging.root()); // an interrupted restore may have left it
+        boolean existed = Files.exists(folder.root());
         boolean done = false;
         try {
-            Files.createDirectories(staging.root());
+            DurableFile.createDirectories(staging.root());
             Files.setPosixFilePermissions(staging.root(), PosixFilePermissions.fromString("rwxr-x---"));
             data.make(settings.firstMember());
-            if (setup == null) {
+            if (setup == null || !replaces) {
                 copySettings();
             }
             if (!added.isEmpty()) {
@@ -111,22 +112,31 @@ public final class RestoredFolder implements RestoreDestination {
             }
             // the main file comes last, because it marks the directory as complete
             if (setup == null) {
-                Files.copy(folder.config(), staging.config());
+                DurableFile.copy(folder.config(), staging.config());
             } else {
-                setup.write();
+                setup.writeTo(staging);
             }
-            if (replacesData()) {
-                copyOwnership();
+            Path aside = null;
+            if (replaces) {
+                OldData.copyOwnership(folder, staging);
+                aside = OldData.replace(folder, staging);
+            } else {
+                Files.setPosixFilePermissions(folder.root(), Files.getPosixFilePermissions(staging.root()));
+                try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
+                    if (folder.hasData()) {
+                        throw new IOException("another process has just created data in " + folder.root());
+                    }
+                    InPlaceMove.moveIn(folder.root(), staging.root());
+                }
             }
-            Path aside = replacesData() ? OldData.replace(folder, staging) : null;
             done = true;
             return aside;
         } finally {
             if (!done && !InPlaceMove.isInterrupted(folder.root())) {
                 // keep the staging directory if the next command needs it to finish an interrupted move
-                delete(staging.root(), before);
-                if (!existed) {
-                    Files.deleteIfExists(staging.root());
+                FileTrees.delete(staging.root());
+                if (!existed && entries(folder.root()).isEmpty()) {
+                    Files.deleteIfExists(folder.root());
                 }
             }
         }
@@ -135,31 +145,16 @@ public final class RestoredFolder implements RestoreDestination {
     private void copySettings() throws IOException {
         Path dropIns = folder.root().resolve("config.d");
         if (Files.isDirectory(dropIns)) {
-            Files.createDirectory(staging.root().resolve("config.d"));
+            DurableFile.createDirectories(staging.root().resolve("config.d"));
             for (Path file : entries(dropIns)) {
-                Files.copy(file, staging.root().resolve("config.d").resolve(String.valueOf(file.getFileName())));
+                if (Files.isRegularFile(file)) {
+                    DurableFile.copy(
+                            file, staging.root().resolve("config.d").resolve(String.valueOf(file.getFileName())));
+                }
             }
         }
         if (Files.exists(folder.memory())) {
-            Files.copy(folder.memory(), staging.memory());
-        }
-    }
-
-    /**
-     * Gives the restored files the owner and group of the old data directory, because root may be restoring a node that
-     * runs as a service account.
-     */
-    private void copyOwnership() throws IOException {
-        PosixFileAttributes old = Files.readAttributes(folder.root(), PosixFileAttributes.class);
-        if (old.owner().equals(Files.getOwner(staging.root()))) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(staging.root())) {
-            for (Path file : files.toList()) {
-                PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-                view.setOwner(old.owner());
-                view.setGroup(old.group());
-            }
+            DurableFile.copy(folder.memory(), staging.memory());
         }
     }
 
@@ -169,15 +164,6 @@ public final class RestoredFolder implements RestoreDestination {
         }
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();
-        }
-    }
-
-    /** Deletes the entries of {@code directory} that are not in {@code before}. */
-    private static void delete(Path directory, List<Path> before) throws IOException {
-        for (Path entry : entries(directory)) {
-            if (!before.contains(entry)) {
-                FileTrees.delete(entry);
-            }
         }
     }
 }

@@ -5,9 +5,9 @@ import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ public final class DemoNode {
     }
 
     Process start() throws IOException {
-        Files.createDirectories(folder.root());
+        DurableFile.createDirectories(folder.root());
         List<String> command = new ArrayList<>(IGNORE_SIGNALS);
         command.addAll(BackgroundProcess.launcher());
         command.addAll(List.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.mvcc.Bytes;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +38,7 @@ class KeySelectionTest {
         "customresourcedefinitions, /registry/apiextensions.k8s.io/customresourcedefinitions/a.b.c, false"
     })
     void namespaceCoversOnlyItsOwnObjects(String namespace, String key, boolean covered) {
-        KeySelection selection = new KeySelection(List.of(), List.of(namespace), List.of("/registry/"));
+        KeySelection selection = new KeySelection(List.of(), List.of(namespace), List.of("/registry/"), Set.of());
 
         assertThat(selection.contains(Bytes.utf8(key))).isEqualTo(covered);
     }
@@ -48,7 +49,7 @@ class KeySelectionTest {
                 .map(Bytes::utf8)
                 .toList();
 
-        assertThat(new KeySelection(prefixes, List.of("shop"), List.of("/registry/")).scannedPrefixes())
+        assertThat(new KeySelection(prefixes, List.of("shop"), List.of("/registry/"), Set.of()).scannedPrefixes())
                 .containsExactly(Bytes.utf8("/b"), Bytes.utf8("/c"), Bytes.utf8("/registry/"));
     }
 }

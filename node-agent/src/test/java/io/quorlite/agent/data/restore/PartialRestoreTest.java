@@ -43,6 +43,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -475,7 +476,11 @@ class PartialRestoreTest {
     private static KeyPlan plan(Path backup, String prefix) throws Exception {
         KeyPlan plan = new KeyPlan(target(), new ScratchSpace(folder, 0));
         try (FileKeys keys = FileKeys.open(backup, Bytes.EMPTY)) {
-            plan.compare(keys, new KeySelection(List.of(Bytes.utf8(prefix)), List.of(), List.of()), true, () -> {});
+            plan.compare(
+                    keys,
+                    new KeySelection(List.of(Bytes.utf8(prefix)), List.of(), List.of(), Set.of()),
+                    true,
+                    () -> {});
         }
         return plan;
     }

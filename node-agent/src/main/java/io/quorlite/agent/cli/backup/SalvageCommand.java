@@ -1,0 +1,141 @@
+package io.quorlite.agent.cli.backup;
+
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cluster.recover.StoppedReplica;
+import io.quorlite.agent.data.restore.LossReport;
+import io.quorlite.agent.data.restore.RecoverySequence;
+import io.quorlite.agent.data.restore.SalvageRecovery;
+import io.quorlite.agent.data.restore.StoppedRestore;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.node.CorruptionAdvice;
+import io.quorlite.agent.node.lifecycle.NodeStart;
+import io.quorlite.agent.node.lifecycle.RestoredFolder;
+import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.backup.StoreContents;
+import io.quorlite.internal.salvage.Losses;
+import io.quorlite.replication.Member;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code recover salvage}: continues with the intact parts of a stopped node's corrupt data. */
+@Command(name = "salvage")
+final class SalvageCommand extends AgentCommand {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @Option(names = "--dry-run", description = "List the losses, and change nothing.")
+    boolean dryRun;
+
+    @Option(
+            names = "--i-accept-data-loss",
+            description = "Continue although data is lost, or other members are left behind.")
+    boolean accepted;
+
+    /** @param movedTo the directory with the old files; empty after a dry run */
+    record Result(
+            boolean dryRun,
+            String movedTo,
+            LossReport lost,
+            List<String> restoreCommands,
+            RecoverySequence.Report report) {}
+
+    @Override
+    public ExitCode execute() throws Exception {
+        DataFolder folder = folder();
+        ProgressLines progress = new ProgressLines(this);
+        folder.requireAccess();
+        RestoredFolder.finishReplacing(folder);
+        StoppedReplica replica = StoppedReplica.remainsIn(folder);
+        List<Member> others = CorruptionAdvice.others(folder);
+        boolean starts = !dryRun && folder.isInitialised() && Files.notExists(folder.etcdCommandMarker());
+        if (!dryRun) {
+            StoppedRestore.requireStopped(others, "");
+        }
+        if (starts) {
+            new NodeStart(folder).requireOwner();
+        }
+        Result result;
+        try (SalvageRecovery salvage = new SalvageRecovery(folder, replica.position())) {
+            RecoverySequence.Report report = RecoverySequence.run(salvage, () -> approve(salvage, others, progress));
+            result = new Result(
+                    dryRun,
+                    Objects.toString(salvage.oldData(), ""),
+                    LossReport.of(salvage.losses()),
+                    restoreCommands(salvage),
+                    report);
+        }
+        if (dryRun) {
+            progress.say("Nothing was changed.");
+        } else {
+            progress.done("old data", "moved to " + result.movedTo);
+            if (!others.isEmpty()) {
+                progress.say(hint(RecoverCommand.retirementInstructions(others)));
+            }
+            if (starts) {
+                NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
+                progress.done("node " + status.name() + " started", "revision " + status.revision());
+            } else {
+                progress.say("Start the node with its usual command.");
+            }
+            progress.say(result.report.text());
+        }
+        progress.lastStep("Salvage", result);
+        return ExitCode.OK;
+    }
+
+    /** Prints the losses, and returns whether to replace the node's data. */
+    private boolean approve(SalvageRecovery salvage, List<Member> others, ProgressLines progress) {
+        Losses losses = salvage.losses();
+        progress.done("data verified", "up to revision " + losses.revision());
+        progress.say(
+                losses.isEmpty()
+                        ? "No key or SQL commit of this node is lost."
+                        : "Lost:\n  "
+                                + String.join("\n  ", LossReport.of(losses).lines()));
+        if (losses.unidentified() != 0 || losses.laterWrites()) {
+            StoreContents left = salvage.contents();
+            progress.say("The salvaged data has authentication " + (left.authEnabled() ? "on" : "OFF") + ", "
+                    + left.users().size() + " users, and the SQL databases " + left.databases() + ".");
+        }
+        if (!losses.isEmpty()) {
+            progress.say("To fetch the lost data from a backup once the node runs:\n  "
+                    + String.join("\n  ", restoreCommands(salvage)));
+        }
+        if (!losses.databases().isEmpty()) {
+            progress.say(
+                    "Without a backup, .recover in the sqlite3 shell may extract unverified rows from the old files in db/sql.");
+        }
+        if (!others.isEmpty()) {
+            progress.say("Writes that only the " + others.size()
+                    + " other members have are lost. Prefer a member whose data is intact.");
+        }
+        if (!dryRun && !accepted && !(losses.isEmpty() && others.isEmpty())) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    "NOT_ACCEPTED",
+                    "Nothing was changed.",
+                    "To proceed: node-agent recover salvage --i-accept-data-loss" + global.dataDirOption());
+        }
+        return !dryRun;
+    }
+
+    private List<String> restoreCommands(SalvageRecovery salvage) {
+        Losses losses = salvage.losses();
+        String restore = SuggestedCommands.typedName() + " restore " + salvage.backup() + " --other-cluster"
+                + global.dataDirOption();
+        List<String> commands = new ArrayList<>(
+                LossReport.restoreOptions(losses).stream().map(restore::concat).toList());
+        if (losses.unidentified() != 0 || losses.laterWrites()) {
+            commands.add(restore + " --dry-run  # lists the keys that differ");
+        }
+        return commands;
+    }
+}

@@ -1,0 +1,98 @@
+package io.quorlite.agent.data.restore;
+
+import io.quorlite.agent.cluster.settings.Inventory;
+import io.quorlite.agent.cluster.settings.SharedSettings;
+import io.quorlite.agent.data.backup.continuous.UploadState;
+import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.InPlaceMove;
+import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.agent.node.lifecycle.OldData;
+import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.backup.StoreContents;
+import io.quorlite.datastore.LogPosition;
+import io.quorlite.internal.salvage.Losses;
+import io.quorlite.internal.salvage.Salvage;
+import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
+import io.quorlite.internal.support.FileTrees;
+import io.quorlite.system.SystemRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A recovery that replaces a stopped node's corrupt data with a copy of its intact parts. The copy is built during the validation, because only then are the losses known. Holds the directory's lock until it is closed. Not thread-safe. */
+public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseable {
+    private final DataFolder folder;
+    private final DataFolder staging;
+    private final SurvivorRecovery survivor;
+    private final DirectoryLock lock;
+    private @Nullable Losses losses;
+    private List<SystemRecord> records = List.of();
+    private @Nullable Path oldData;
+
+    public SalvageRecovery(DataFolder folder, LogPosition old) throws IOException {
+        this.folder = folder;
+        this.staging = OldData.innerStagingFolder(folder);
+        this.survivor = new SurvivorRecovery(folder, old);
+        this.lock = DirectoryLock.take(folder.root());
+    }
+
+    @Override
+    public Inventory validate() throws IOException {
+        FileTrees.delete(staging.root());
+        losses = new Salvage(folder.root()).into(staging.root(), Long.parseUnsignedLong(clusterId(), 16));
+        try (StoppedDirectory built = StoppedDirectory.open(staging.root())) {
+            records = Objects.requireNonNullElse(built.records(), List.of());
+        }
+        return survivor.validate();
+    }
+
+    @Override
+    public boolean keeps(Inventory.Item item) {
+        return survivor.keeps(item);
+    }
+
+    /** Leaves the node's certificates, which its next start replaces because they name the old cluster. */
+    @Override
+    public void apply() throws IOException {
+        OldData.copyOwnership(folder, staging);
+        oldData = InPlaceMove.replaceData(folder.root(), staging.root());
+    }
+
+    public String clusterId() {
+        return survivor.clusterId();
+    }
+
+    /** Returns the losses. Call it after {@link #validate}. */
+    public Losses losses() {
+        return Objects.requireNonNull(losses);
+    }
+
+    /** Returns the salvaged users, roles and SQL databases. Call it after {@link #validate}. */
+    public StoreContents contents() {
+        return StoreContents.of(records);
+    }
+
+    /** Returns the arguments of {@code restore} for the old cluster's continuous backup, or a placeholder for a file. */
+    public String backup() {
+        String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
+        int timeline = UploadState.timelineIn(records);
+        return target.isEmpty() || timeline == 0 ? "BACKUP" : Suggestion.quoted(target) + " --timeline " + timeline;
+    }
+
+    /** Returns the directory with the old files, or null if they were not replaced. */
+    public @Nullable Path oldData() {
+        return oldData;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (lock) {
+            if (!InPlaceMove.isInterrupted(folder.root())) {
+                FileTrees.delete(staging.root());
+            }
+        }
+    }
+}
