@@ -91,9 +91,9 @@ class DirectoryDamageTest {
                         Stream.concat(DERIVED.stream(), DATA.stream()).toList());
     }
 
-    /** Seed 29 needs a page beyond the end of the database file. */
+    /** Seed 29 needs a page beyond the end of the database file, and seed 1171 leaves one byte of that file. */
     static long[] seeds() {
-        return LongStream.concat(LongStream.of(Seeds.take(200)), LongStream.of(29))
+        return LongStream.concat(LongStream.of(Seeds.take(200)), LongStream.of(29, 1171))
                 .distinct()
                 .toArray();
     }

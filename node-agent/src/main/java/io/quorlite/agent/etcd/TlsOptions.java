@@ -40,9 +40,14 @@ import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Signature;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -173,12 +178,12 @@ record TlsOptions(
         return new KeyPairFiles(certificateFile, keyFile);
     }
 
-    /** Returns the self-signed certificate from the place where etcd keeps it, and creates it if it is missing. */
+    /** Returns the self-signed certificate from the place where etcd keeps it, and creates it if it is missing or corrupt. */
     private KeyPairFiles selfSigned(FlagValues flags, List<EtcdUrl> urls, Path dataDirectory) throws IOException {
         Duration lifetime = Duration.ofDays(365 * flags.number(SELF_SIGNED_CERT_VALIDITY, 1, 1_000));
         Path directory = new DataFolder(dataDirectory).selfSigned(side);
         KeyPairFiles files = new KeyPairFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
-        if (Files.exists(files.certificate()) && Files.exists(files.key())) {
+        if (Files.exists(files.certificate()) && Files.exists(files.key()) && isIntact(files)) {
             return files;
         }
         List<String> hosts = urls.stream()
@@ -194,6 +199,24 @@ record TlsOptions(
             return files;
         } catch (CertificateException e) {
             throw new IOException("cannot create the certificate for " + selfSigned, e);
+        }
+    }
+
+    /** Returns whether both files can be parsed and, if the key is an EC key as in etcd, belong together. */
+    private static boolean isIntact(KeyPairFiles files) throws IOException {
+        try {
+            X509Certificate certificate =
+                    Pem.certificates(Files.readString(files.certificate())).get(0);
+            if (!(Pem.privateKey(Files.readString(files.key())) instanceof ECPrivateKey key)) {
+                return true;
+            }
+            Signature signature = Signature.getInstance("SHA256withECDSA");
+            signature.initSign(key);
+            byte[] signed = signature.sign();
+            signature.initVerify(certificate.getPublicKey());
+            return signature.verify(signed);
+        } catch (GeneralSecurityException | CharacterCodingException | IllegalArgumentException e) {
+            return false;
         }
     }
 

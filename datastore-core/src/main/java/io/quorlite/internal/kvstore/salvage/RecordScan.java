@@ -1,5 +1,6 @@
 package io.quorlite.internal.kvstore.salvage;
 
+import io.quorlite.faults.run.Cell;
 import io.quorlite.internal.kvstore.table.Checksum;
 import io.quorlite.internal.kvstore.table.PositionRow;
 import io.quorlite.internal.kvstore.table.RecordSum;

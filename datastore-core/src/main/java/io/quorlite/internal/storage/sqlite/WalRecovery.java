@@ -25,7 +25,7 @@ public final class WalRecovery {
         if (wal.toFile().length() <= WalFrames.HEADER_BYTES) {
             return;
         }
-        if (file.toFile().length() == 0) { // SQLite would delete the WAL
+        if (file.toFile().length() <= 1) { // SQLite takes such a file for a new database, and deletes the WAL
             throw new CorruptDatabaseException(file + " is missing or empty, although it has a WAL");
         }
         try (WalFrames frames = WalFrames.of(file)) {
