@@ -18,8 +18,25 @@ final class CorruptStart {
 
     private CorruptStart() {}
 
+    interface Attempt<T> {
+        T open() throws IOException;
+    }
+
+    /** Opens a member, and does so once more if its Raft files could be repaired. */
+    static <T> T open(DatastoreConfig config, Attempt<T> attempt) throws IOException {
+        try {
+            return attempt.open();
+        } catch (IOException e) {
+            if (e instanceof CorruptLogException corrupt && repair(config, corrupt)) {
+                return attempt.open();
+            }
+            addRemedy(config, e);
+            throw e;
+        }
+    }
+
     /** Returns whether the Raft files were rebuilt without a loss, so that the member can open. */
-    static boolean repair(DatastoreConfig config, CorruptLogException corrupt) {
+    private static boolean repair(DatastoreConfig config, CorruptLogException corrupt) {
         try {
             return RaftRepair.run(config.directory(), corrupt);
         } catch (IOException | StorageException e) {
@@ -29,7 +46,7 @@ final class CorruptStart {
     }
 
     /** Adds the next step to the stack trace of a corrupt member's error, for an embedding application. */
-    static void addRemedy(DatastoreConfig config, IOException failure) {
+    private static void addRemedy(DatastoreConfig config, IOException failure) {
         if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(cause -> cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException)) {
             try {

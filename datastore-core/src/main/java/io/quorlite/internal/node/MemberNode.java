@@ -48,7 +48,6 @@ import io.quorlite.internal.watch.WatchLimits;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
 import io.quorlite.members.VersionSkewException;
-import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.replication.Replication;
@@ -107,15 +106,7 @@ public final class MemberNode implements AutoCloseable {
     public static MemberNode open(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment)
             throws IOException {
         SqliteVersion.requireSupported();
-        try {
-            return openOnce(config, factory, environment);
-        } catch (IOException e) {
-            if (e instanceof CorruptLogException corrupt && CorruptStart.repair(config, corrupt)) {
-                return openOnce(config, factory, environment);
-            }
-            CorruptStart.addRemedy(config, e);
-            throw e;
-        }
+        return CorruptStart.open(config, () -> openOnce(config, factory, environment));
     }
 
     private static MemberNode openOnce(

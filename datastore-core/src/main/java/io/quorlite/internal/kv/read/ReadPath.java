@@ -1,5 +1,6 @@
 package io.quorlite.internal.kv.read;
 
+import io.quorlite.auth.AuthException;
 import io.quorlite.auth.Caller;
 import io.quorlite.auth.Rights;
 import io.quorlite.datastore.DatastoreException;
@@ -158,20 +159,28 @@ public final class ReadPath {
     }
 
     /** Verifies the checksums of rows that a write depends on. The future is complete at once if they are cached. */
-    public CompletableFuture<Boolean> verify(List<TxnFootprint.Input> inputs) {
+    public CompletableFuture<Boolean> verify(Txn txn, Caller caller) {
+        List<TxnFootprint.Input> inputs =
+                TxnFootprint.inputs(txn).stream().distinct().toList();
+        boolean small = inputs.stream().allMatch(input -> input.range().single());
         Function<KeySpace, Boolean> scan = keys -> {
             inputs.forEach(input -> keys.scan(input.range(), keys.currentRevision(), input.values(), row -> true));
             return true;
         };
         try {
-            if (inputs.stream().allMatch(input -> input.range().single())
-                    && state.tryUse(store -> store.readInMemory(scan)) != null) {
+            RequestAuthorizer.require(rights(caller), txn, state.leases());
+            if (small && state.tryUse(store -> store.readInMemory(scan)) != null) {
                 return CompletableFuture.completedFuture(true);
             }
+        } catch (AuthException denied) {
+            return CompletableFuture.completedFuture(true); // the apply thread denies the write without reading a row
         } catch (DatastoreException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return read(ReadLevel.SERIALIZABLE, threads::reads, () -> state.use(store -> store.read(scan)));
+        return read(
+                ReadLevel.SERIALIZABLE,
+                small ? threads::reads : threads::lists,
+                () -> state.use(store -> store.read(scan)));
     }
 
     private TxnResult evaluate(KeySpace keys, Txn txn, Caller caller) {

@@ -1,41 +1,43 @@
 package io.quorlite.internal.kv.write;
 
+import io.quorlite.auth.Caller;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.mvcc.TxnFootprint;
+import io.quorlite.mvcc.Txn;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a write that depends on a corrupt row out of the only voter's log. That voter could not apply the entry, and must not guess its effect, because a backup or a later member applies the entry to the intact row. Later writes wait for a check that reads the disk, so all writes keep their order. Thread-safe. */
 final class VerifiedInputs {
     private static final int WAITING_MAX = 10_000;
+    private static final CompletableFuture<?> NO_CHECK = CompletableFuture.completedFuture(true);
 
     private record Waiting(CompletableFuture<?> check, Runnable proceed) {}
 
     private final BooleanSupplier onlyVoter;
-    private final Function<List<TxnFootprint.Input>, CompletableFuture<?>> verify;
+    private final BiFunction<Txn, Caller, CompletableFuture<?>> verify;
     private final Queue<Waiting> waiting = new ArrayDeque<>(); // guarded by this
     private volatile boolean busy; // whether a thread or a check's callback will drain the queue
 
-    VerifiedInputs(BooleanSupplier onlyVoter, Function<List<TxnFootprint.Input>, CompletableFuture<?>> verify) {
+    VerifiedInputs(BooleanSupplier onlyVoter, BiFunction<Txn, Caller, CompletableFuture<?>> verify) {
         this.onlyVoter = onlyVoter;
         this.verify = verify;
     }
 
     /** Calls {@code proposal} unless a row that {@code command} depends on is unreadable. Does not block. */
-    <T> CompletableFuture<T> admit(Command command, Supplier<CompletableFuture<T>> proposal) {
-        List<TxnFootprint.Input> inputs =
-                command instanceof Command.Write write ? TxnFootprint.inputs(write.txn()) : List.of();
-        CompletableFuture<?> check = inputs.isEmpty() || !onlyVoter.getAsBoolean()
-                ? CompletableFuture.completedFuture(true)
-                : verify.apply(inputs);
+    <T> CompletableFuture<T> admit(Caller caller, Command command, Supplier<CompletableFuture<T>> proposal) {
+        CompletableFuture<?> check = command instanceof Command.Write write
+                        && !TxnFootprint.inputs(write.txn()).isEmpty()
+                        && onlyVoter.getAsBoolean()
+                ? verify.apply(write.txn(), caller)
+                : NO_CHECK;
         if (!busy && check.isDone() && !check.isCompletedExceptionally()) {
             return proposal.get();
         }

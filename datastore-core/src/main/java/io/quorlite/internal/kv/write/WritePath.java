@@ -225,7 +225,7 @@ public final class WritePath {
         CompletableFuture<T> result = new CompletableFuture<>();
         health.disk().writeStarted(growth);
         health.index().reserve(indexGrowth);
-        inputs.admit(command, () -> commands.propose(caller, command)).whenComplete((outcome, failure) -> {
+        inputs.admit(caller, command, () -> commands.propose(caller, command)).whenComplete((outcome, failure) -> {
             health.disk().answered(growth);
             health.index().release(indexGrowth);
             if (failure != null) {
