@@ -1,6 +1,5 @@
 package io.quorlite.internal.kvstore.salvage;
 
-import io.quorlite.faults.run.Cell;
 import io.quorlite.internal.kvstore.table.Checksum;
 import io.quorlite.internal.kvstore.table.PositionRow;
 import io.quorlite.internal.kvstore.table.RecordSum;

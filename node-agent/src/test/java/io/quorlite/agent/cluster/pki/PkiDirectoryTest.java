@@ -57,7 +57,7 @@ class PkiDirectoryTest {
         directory.store(KeyEncryptionKey.generate());
         directory.joinKeys();
 
-        for (String secret : List.of("node.key", "kek", "join.key")) {
+        for (String secret : List.of("node.key", "kek", "kek.spare", "join.key")) {
             assertThat(permissions(folder.resolve("pki").resolve(secret))).isEqualTo("rw-------");
         }
         assertThat(permissions(folder.resolve("pki"))).isEqualTo("rwx------");

@@ -197,10 +197,17 @@ class BackupSimulationTest {
             case TRIAL_RESTORE -> restoreForATrial();
             case DAYS_PASS -> {
                 long before = uploads.recordedBaseIndex(leader());
-                var unused = uploads.advance(Duration.ofHours(25));
-                sound.add(write());
-                // the base backup is due at once, so it may or may not have that write
-                await("a base backup", () -> uploads.recordedBaseIndex(leader()) > before);
+                long[] nextDayNanos = {System.nanoTime()};
+                // A new uploader continues from the last published running time, so a takeover can lose the day.
+                await("a base backup", () -> {
+                    if (System.nanoTime() - nextDayNanos[0] >= 0) {
+                        var unused = uploads.advance(Duration.ofHours(25));
+                        sound.add(write()); // the base backup is due at once, so it may or may not have that write
+                        nextDayNanos[0] =
+                                System.nanoTime() + Duration.ofSeconds(15).toNanos();
+                    }
+                    return uploads.recordedBaseIndex(leader()) > before;
+                });
             }
         }
     }
