@@ -163,6 +163,7 @@ public final class AdminServer implements AutoCloseable {
         for (Channel channel : listening) {
             channel.close().syncUninterruptibly();
         }
+        listening.clear();
         threads.close();
         for (EventLoopGroup loop : loops) {
             var unused = loop.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);

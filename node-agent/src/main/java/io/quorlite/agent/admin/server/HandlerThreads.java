@@ -5,6 +5,9 @@ import io.quorlite.agent.admin.server.AdminCaller.Access;
 import io.quorlite.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -20,9 +23,13 @@ public final class HandlerThreads implements AutoCloseable {
     private static final int UNAUTHENTICATED_THREADS = 4;
     private static final int UNAUTHENTICATED_WAITING_MAX = 16;
 
+    private static final long RESPONSE_SECONDS_MAX = 3;
+
     private final ThreadPoolExecutor operators = pool("admin", OPERATOR_THREADS, OPERATORS_WAITING_MAX);
     private final ThreadPoolExecutor unauthenticated =
             pool("admin-anyone", UNAUTHENTICATED_THREADS, UNAUTHENTICATED_WAITING_MAX);
+
+    private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
 
     private static ThreadPoolExecutor pool(String name, int threads, int waitingMax) {
         return DaemonThreads.boundedPool(
@@ -33,8 +40,17 @@ public final class HandlerThreads implements AutoCloseable {
         return access == Access.ANYONE ? unauthenticated : operators;
     }
 
+    /** Makes {@link #close} wait for a response, for a limited time. */
+    void awaitAtClose(CompletableFuture<?> responded) {
+        unanswered.add(responded);
+        var unused = responded.whenComplete((done, failure) -> unanswered.remove(responded));
+    }
+
     @Override
     public void close() {
+        CompletableFuture.allOf(unanswered.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, RESPONSE_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
         List<ThreadPoolExecutor> pools = List.of(operators, unauthenticated);
         pools.forEach(ThreadPoolExecutor::shutdown);
         try {

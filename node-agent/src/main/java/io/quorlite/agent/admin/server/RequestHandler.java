@@ -27,6 +27,7 @@ import io.quorlite.server.internal.grpc.RejectionLog;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,6 +94,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         ctx.channel().config().setAutoRead(false);
+        CompletableFuture<Boolean> responded = new CompletableFuture<>();
+        if (!request.method().equals("GET")) {
+            // A change may stop this node, and the client could not learn its outcome afterwards.
+            threads.awaitAtClose(responded);
+        }
         try {
             var unused = match.route()
                     .answer()
@@ -100,10 +106,14 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                     .exceptionally(failure -> failed(request, failure))
                     .thenAccept(reply -> {
                         audit.completed(match.route(), request, reply);
-                        ctx.executor().execute(() -> respond(ctx, reply, keepAlive));
+                        ctx.executor().execute(() -> {
+                            respond(ctx, reply, keepAlive);
+                            responded.complete(true);
+                        });
                     });
         } catch (RejectedExecutionException e) {
             respond(ctx, error(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again"), keepAlive);
+            responded.complete(true);
         }
     }
 

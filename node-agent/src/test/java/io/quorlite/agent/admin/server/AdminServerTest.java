@@ -100,6 +100,25 @@ final class AdminServerTest {
                 .contains("200");
     }
 
+    /** A node that removes itself from its cluster stops while the response to that request is in flight. */
+    @Test
+    void closeSendsResponsesToChangesInFlight() throws Exception {
+        CountDownLatch received = new CountDownLatch(1);
+        routes.addAsync("DELETE", "/self", Access.ANYONE, request -> {
+            received.countDown();
+            return new CompletableFuture<AdminReply>()
+                    .completeOnTimeout(AdminReply.json(200, ANSWER), 500, TimeUnit.MILLISECONDS);
+        });
+        start();
+        Socket socket = unauthenticatedSocket();
+        send(socket, "DELETE /self HTTP/1.1\r\nHost: x\r\n\r\n");
+        received.await();
+
+        server.close();
+
+        assertThat(exchange(socket, "")).contains("200");
+    }
+
     @Test
     void evictsIdleUnauthenticatedConnections() throws Exception {
         start();
