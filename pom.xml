@@ -30,7 +30,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
-    <grpc.version>1.83.1</grpc.version>          <!-- runtime and protoc-gen-grpc-java stay equal; the generator of 1.84 and later does not resolve -->
+    <grpc.version>1.85.1</grpc.version>          <!-- runtime and protoc-gen-grpc-java stay equal -->
     <protobuf.version>4.36.2</protobuf.version>  <!-- runtime and protoc stay equal -->
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <sqlite-jdbc.oldest.version>3.50.3.0</sqlite-jdbc.oldest.version>  <!-- only for MixedSqliteVersionsTest; see SqliteVersion -->
@@ -39,9 +39,9 @@
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
     <snakeyaml.version>3.2</snakeyaml.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.8</logback.version>
     <bouncycastle.version>1.86</bouncycastle.version>  <!-- bcpkix, bcprov and bcutil stay equal; 1.87 lacks a bcprov -->
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
 
     <error-prone.version>2.42.0</error-prone.version>  <!-- newer ones need JDK 21 to run -->
     <!-- Warnings fail no build and double the compile time; -Derror-prone.options= shows them. -->
@@ -125,9 +125,9 @@
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-core</artifactId><version>13.13.0</version></dependency>
       <dependency><groupId>org.liquibase</groupId><artifactId>liquibase-core</artifactId><version>4.33.0</version></dependency> <!-- the last under an open-source licence -->
       <!-- pins that dependencyConvergence needs -->
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-jre</version></dependency>
-      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.20.0</version></dependency>
-      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.22.0</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.52.0</version></dependency>
@@ -246,6 +246,13 @@
                 <sequential if:true="${compiler.checks}" unless:set="checked">
                   <delete><fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class"/></delete>
                   <touch file="${marker}" verbose="false"/>
+                </sequential>
+                <!-- The launchers take every jar in lib, so the old versions of updated dependencies must go. -->
+                <property name="versions" value="${project.build.directory}/lib-versions"/>
+                <uptodate property="same.versions" srcfile="${maven.multiModuleProjectDirectory}/pom.xml" targetfile="${versions}"/>
+                <sequential unless:set="same.versions">
+                  <delete dir="${project.build.directory}/lib" quiet="true"/>
+                  <touch file="${versions}" verbose="false"/>
                 </sequential>
               </target>
             </configuration>

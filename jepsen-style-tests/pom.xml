@@ -21,7 +21,7 @@
   <dependencyManagement>
     <dependencies>
       <!-- Atomix, which one test needs, requires old versions but runs on newer ones. -->
-      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.22.0</version></dependency>
     </dependencies>
   </dependencyManagement>
 
