@@ -51,7 +51,7 @@ final class IndexLoader {
                     "history row " + Revision.unpack(packed) + " is above the store's revision " + meta.revision());
         }
         boolean tombstone = version == 0;
-        KeyState before = index.append(key, packed, tombstone, createRevision, version, valueLength);
+        KeyState before = index.append(key, packed, tombstone, createRevision, version, lease != 0, valueLength);
         warnIfLarge(before == null ? IndexSize.of(1, key.length(), 1) : IndexSize.of(0, 0, 1));
         boolean consistent =
                 tombstone ? createRevision == 0 && lease == 0 : follows(main, createRevision, version, before);

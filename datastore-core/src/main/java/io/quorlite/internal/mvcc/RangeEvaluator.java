@@ -8,12 +8,15 @@ import io.quorlite.mvcc.RowView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Evaluates an {@link Op.Range} by etcd's rules for revisions, filters, order, limit and count
  * ({@code etcdserver/apply.go} in 3.5). Stateless, and thread-safe if the {@link KeySpace} is.
  */
 public final class RangeEvaluator {
+    private static final int DEFERRED_VALUES_MAX = 1_000;
+
     private RangeEvaluator() {}
 
     /**
@@ -135,7 +138,11 @@ public final class RangeEvaluator {
         // The limit can stop the scan only if it applies to the rows in scan order, without filters. Scanning one extra
         // row shows whether there are more.
         long scanMax = op.limit() > 0 && limitStopsScan(op) ? op.limit() : Long.MAX_VALUE;
-        boolean values = !op.keysOnly() || op.sortTarget() == Op.SortTarget.VALUE;
+        // With a small limit, most rows are dropped, so only the values of the remaining rows are read.
+        boolean few = op.limit() > 0
+                && op.limit() <= DEFERRED_VALUES_MAX
+                && !op.keys().single();
+        boolean values = (!op.keysOnly() && !few) || op.sortTarget() == Op.SortTarget.VALUE;
         List<KeyValue> rows = new ArrayList<>();
         long[] scanned = {0};
         keys.scan(op.keys(), at, values, kv -> {
@@ -152,7 +159,14 @@ public final class RangeEvaluator {
         boolean more = op.limit() > 0 && rows.size() > op.limit();
         keepFirst(rows, op, more ? op.limit() : rows.size(), budget);
         for (KeyValue kv : rows) {
-            sink.row(op.keysOnly() ? kv.withoutValue() : kv);
+            if (values || op.keysOnly()) {
+                sink.row(op.keysOnly() ? kv.withoutValue() : kv);
+            } else {
+                KeyValue complete = Objects.requireNonNull(keys.get(kv.key(), at), "a scanned key has disappeared");
+                budget.release(kv);
+                budget.take(complete);
+                sink.row(complete);
+            }
         }
         return sink.end(current, count, more);
     }

@@ -11,6 +11,7 @@ import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The contract that every {@link KeySpace} implementation must fulfil for its writer. */
@@ -86,6 +87,27 @@ public abstract class KeySpaceContractTest {
         List<KeyValue> withoutValues = new ArrayList<>();
         keys.scan(KeyRange.all(), 2, false, withoutValues::add);
         assertThat(withoutValues).containsExactly(first.withoutValue());
+    }
+
+    @Test
+    void scanWithoutValuesHasTheMetadataOfEveryRevision() {
+        KeySpace keys = keySpace();
+        Random random = new Random(1);
+        for (long main = 2; main < 40; main++) {
+            Bytes key = key(random.nextInt(4));
+            boolean delete = keys.latest(key) != null && random.nextInt(5) == 0;
+            keys.append(
+                    new Revision(main, 0),
+                    delete ? KeyValue.tombstone(key, main) : StoreFixture.put(keys, key, key, random.nextInt(2)));
+            keys.complete(main);
+            for (long at = 2; at <= main; at++) {
+                List<KeyValue> expected = new ArrayList<>();
+                List<KeyValue> found = new ArrayList<>();
+                keys.scan(KeyRange.all(), at, true, kv -> expected.add(kv.withoutValue()));
+                keys.scan(KeyRange.all(), at, false, found::add);
+                assertThat(found).isEqualTo(expected);
+            }
+        }
     }
 
     @Test

@@ -30,7 +30,7 @@ public class KeyIndexBenchmark {
         index = new IndexBuilder().build();
         for (int i = 0; i < Samples.KEYS; i++) {
             main++;
-            index.append(Samples.key(i * 7919 % Samples.KEYS), Revision.pack(main, 0), false, main, 1, 100);
+            index.append(Samples.key(i * 7919 % Samples.KEYS), Revision.pack(main, 0), false, main, 1, false, 100);
         }
     }
 
@@ -38,7 +38,7 @@ public class KeyIndexBenchmark {
     @Benchmark
     public void update() {
         main++;
-        index.append(Samples.key(number()), Revision.pack(main, 0), false, main, 2, 100);
+        index.append(Samples.key(number()), Revision.pack(main, 0), false, main, 2, false, 100);
         if (main % UPDATES_KEPT == 0) {
             fill();
         }

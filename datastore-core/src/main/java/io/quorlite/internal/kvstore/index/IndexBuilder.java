@@ -44,7 +44,13 @@ public final class IndexBuilder {
 
     /** Adds a version and returns the metadata of the key's previous version, or null if the key did not exist. */
     public @Nullable KeyState append(
-            Bytes key, long packed, boolean tombstone, long createRevision, long version, int valueLength) {
+            Bytes key,
+            long packed,
+            boolean tombstone,
+            long createRevision,
+            long version,
+            boolean leased,
+            int valueLength) {
         int bytes = SpaceUsage.bytesOf(key.length(), valueLength);
         int hash = hash(key.unsafeArray());
         int at = hash & (slots.length - 1);
@@ -52,7 +58,7 @@ public final class IndexBuilder {
             if ((int) (slot >>> 32) == hash && keys[(int) slot - 1].equals(key)) {
                 KeyHistory history = histories[(int) slot - 1];
                 KeyState before = history.latest();
-                history.append(packed, tombstone, createRevision, version, bytes);
+                history.append(packed, tombstone, createRevision, version, leased, bytes);
                 return before;
             }
         }
@@ -62,7 +68,7 @@ public final class IndexBuilder {
         }
         keys[count] = key;
         histories[count] = new KeyHistory();
-        histories[count].append(packed, tombstone, createRevision, version, bytes);
+        histories[count].append(packed, tombstone, createRevision, version, leased, bytes);
         slots[at] = (long) hash << 32 | ++count;
         if (count > slots.length / 4 * 3) {
             growTable();

@@ -38,7 +38,7 @@ public final class KeyHistory {
      */
     private volatile long cachePosition;
 
-    // Metadata of the newest version; used only by the writer thread.
+    // Metadata of the newest version. The version is negated if the key has a lease, which saves a field per key.
     private long createRevision;
     private long version;
 
@@ -49,7 +49,7 @@ public final class KeyHistory {
      *     revisions
      * @param bytes the version's size; see {@link SpaceUsage#bytesOf}
      */
-    void append(long packed, boolean tombstone, long createRevision, long version, int bytes) {
+    void append(long packed, boolean tombstone, long createRevision, long version, boolean leased, int bytes) {
         long[] array = versions;
         int n = (int) array[0];
         long entry = tombstone ? -packed : packed;
@@ -60,8 +60,23 @@ public final class KeyHistory {
             add(grown, entry, bytes);
             versions = grown;
         }
+        VarHandle.storeStoreFence(); // a reader that sees the new metadata must also see the new entry
         this.createRevision = createRevision;
-        this.version = version;
+        this.version = leased ? -version : version;
+    }
+
+    /**
+     * Copies a version's metadata to {@code row}, without a value. Returns false if the index lacks some of it, because the version has a lease or is not the newest. Any thread may call it.
+     *
+     * @param packed the revision of a version that is visible to the caller
+     */
+    public boolean findMetadata(long packed, RowCache.Scratch row) {
+        row.createRevision = createRevision;
+        row.version = version;
+        row.lease = 0;
+        row.length = 0;
+        VarHandle.acquireFence(); // the check below must follow the reads
+        return row.version > 0 && floor(Long.MAX_VALUE) == packed;
     }
 
     private static int capacity(long[] array) {
@@ -131,7 +146,7 @@ public final class KeyHistory {
     @Nullable KeyState latest() {
         long[] array = versions;
         long newest = array[(int) array[0]];
-        return newest > 0 ? new KeyState(createRevision, Revision.mainOf(newest), version) : null;
+        return newest > 0 ? new KeyState(createRevision, Revision.mainOf(newest), Math.abs(version)) : null;
     }
 
     /**

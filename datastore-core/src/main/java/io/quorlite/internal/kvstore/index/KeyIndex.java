@@ -94,12 +94,18 @@ public final class KeyIndex {
      *     revisions
      */
     public KeyHistory append(
-            Bytes key, long packed, boolean tombstone, long createRevision, long version, int valueLength) {
+            Bytes key,
+            long packed,
+            boolean tombstone,
+            long createRevision,
+            long version,
+            boolean leased,
+            int valueLength) {
         int bytes = SpaceUsage.bytesOf(key.length(), valueLength);
         KeyHistory found = found(key);
         if (found != null && foundSpace != null && !tombstone && found.newest() > 0) {
             // The key exists and is not being deleted, so its chunk does not change.
-            found.append(packed, false, createRevision, version, bytes);
+            found.append(packed, false, createRevision, version, leased, bytes);
             account(foundSpace, key, 0, 1, bytes);
             return found;
         }
@@ -110,7 +116,7 @@ public final class KeyIndex {
         KeyHistory history = at < 0 ? new KeyHistory() : chunk.histories()[at];
         boolean existed = at >= 0 && history.newest() > 0;
         // Add the first version before inserting the KeyHistory into the index, so that no reader finds an empty one.
-        history.append(packed, tombstone, createRevision, version, bytes);
+        history.append(packed, tombstone, createRevision, version, leased, bytes);
         if (at < 0) {
             grow(IndexSize.of(1, key.length(), 0));
             chunk = insert(chunks, number, -at - 1, key, history, !tombstone, packed);

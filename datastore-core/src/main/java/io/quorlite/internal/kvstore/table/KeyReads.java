@@ -177,7 +177,9 @@ public final class KeyReads {
         }
 
         private boolean next(Bytes key, long packed, KeyHistory history) {
-            if (wanted.isEmpty() && cache.find(history, packed, values, found.scratch)) {
+            if (wanted.isEmpty()
+                    && ((!values && history.findMetadata(packed, found.scratch))
+                            || cache.find(history, packed, values, found.scratch))) {
                 stopped = !visitor.view(found.of(key, packed));
                 return !stopped;
             }

@@ -121,6 +121,7 @@ public final class SqliteKeySpace implements KeySpace {
                 kv.isTombstone(),
                 kv.createRevision(),
                 kv.version(),
+                kv.lease() != 0,
                 kv.value().length());
         if (!kv.isTombstone()) {
             cache.put(history, packed, kv);

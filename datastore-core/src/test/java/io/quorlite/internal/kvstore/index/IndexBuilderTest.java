@@ -24,7 +24,7 @@ class IndexBuilderTest {
         KeyIndex built = builder.build();
 
         assertThat(built.count(KeyRange.all(), Long.MAX_VALUE)).isZero();
-        built.append(Bytes.utf8("a"), Revision.pack(2, 0), false, 2, 1, 0);
+        built.append(Bytes.utf8("a"), Revision.pack(2, 0), false, 2, 1, false, 0);
         assertThat(built.count(KeyRange.all(), Long.MAX_VALUE)).isEqualTo(1);
     }
 
@@ -45,7 +45,7 @@ class IndexBuilderTest {
         KeyIndex built = builder.build();
 
         for (int i = 0; i < 10 * IndexBuilder.CHUNK_KEYS; i += 8) {
-            built.append(key(2 * i + 1), Revision.pack(++main, 0), false, main, 1, 0);
+            built.append(key(2 * i + 1), Revision.pack(++main, 0), false, main, 1, false, 0);
         }
 
         assertThat(built.chunkCount()).isEqualTo(10);
@@ -68,8 +68,8 @@ class IndexBuilderTest {
             Bytes key = key(random.nextInt(keys));
             boolean alive = random.nextBoolean();
             long packed = Revision.pack(++main, 0);
-            index.append(key, packed, !alive, alive ? main : 0, alive ? 1 : 0, 0);
-            built.append(key, packed, !alive, alive ? main : 0, alive ? 1 : 0, 0);
+            index.append(key, packed, !alive, alive ? main : 0, alive ? 1 : 0, false, 0);
+            built.append(key, packed, !alive, alive ? main : 0, alive ? 1 : 0, false, 0);
         }
         assertSame(built, random, keys);
     }
@@ -80,9 +80,9 @@ class IndexBuilderTest {
      */
     private void add(int number, boolean alive) {
         long packed = Revision.pack(++main, 0);
-        assertThat(builder.append(key(number), packed, !alive, alive ? main : 0, alive ? 1 : 0, 0))
+        assertThat(builder.append(key(number), packed, !alive, alive ? main : 0, alive ? 1 : 0, false, 0))
                 .isEqualTo(index.latest(key(number)));
-        index.append(key(number), packed, !alive, alive ? main : 0, alive ? 1 : 0, 0);
+        index.append(key(number), packed, !alive, alive ? main : 0, alive ? 1 : 0, false, 0);
     }
 
     private void assertSame(KeyIndex built, Random random, int keys) {

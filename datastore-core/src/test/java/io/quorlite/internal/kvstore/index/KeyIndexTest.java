@@ -197,7 +197,7 @@ class KeyIndexTest {
         reader.start();
         for (int i = 0; i < 20_000; i++) {
             long packed = Revision.pack(2 + i, 0);
-            index.append(key((int) (i * 7919L % 20_000)), packed, false, 2 + i, 1, 0);
+            index.append(key((int) (i * 7919L % 20_000)), packed, false, 2 + i, 1, false, 0);
             visible.set(packed);
         }
         done.set(true);
@@ -220,7 +220,7 @@ class KeyIndexTest {
         if (main % 3 == 0) {
             var unused = index.latest(key); // as a transaction does; the index then caches the key's position
         }
-        index.append(key, packed, !alive, alive ? main : 0, alive ? 1 : 0, valueLength(packed, alive));
+        index.append(key, packed, !alive, alive ? main : 0, alive ? 1 : 0, false, valueLength(packed, alive));
         model.computeIfAbsent(key, k -> new TreeMap<>()).put(packed, alive);
     }
 
