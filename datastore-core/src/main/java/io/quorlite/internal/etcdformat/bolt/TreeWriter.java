@@ -55,6 +55,9 @@ final class TreeWriter {
          */
         private static final int BRANCHES_MIN = 2;
 
+        /** The elements that share a leaf even if they overflow its page, as in bbolt. A leaf for each would be up to half empty. */
+        private static final int LEAF_ELEMENTS_MIN = 4;
+
         private final PageOutput output;
         private final int kind;
         private final int keptMin;
@@ -72,7 +75,10 @@ final class TreeWriter {
             // If the page is full, write it, but hold back enough elements that they and the new element give the next
             // page at least keptMin elements.
             int written = elements.size() + 1 - keptMin;
-            if (bytes + element.bytes() > output.pageSize() && written >= keptMin) {
+            boolean sparse = kind == BoltPage.LEAF
+                    && written < LEAF_ELEMENTS_MIN
+                    && bytes < (long) LEAF_ELEMENTS_MIN * output.pageSize();
+            if (bytes + element.bytes() > output.pageSize() && written >= keptMin && !sparse) {
                 write(written);
             }
             elements.add(element);

@@ -45,7 +45,7 @@ public final class CompactionSweep {
     /**
      * The shorter pause between two deletion steps, as a multiple of the last step's duration. It applies if a new
      * compaction arrives before the previous one's rows are deleted, so that obsolete rows do not accumulate without
-     * limit.
+     * limit. It also applies while a caller waits for the deletion.
      */
     private static final int PAUSE_FACTOR_LAGGING = 1;
 
@@ -121,7 +121,8 @@ public final class CompactionSweep {
             long pauseNanos = pauseNanos(slice);
             synchronized (this) {
                 if (slice.pending || again) {
-                    schedule(lagging ? Math.min(pauseNanos, slice.nanos * PAUSE_FACTOR_LAGGING) : pauseNanos);
+                    boolean urgent = lagging || !waiters.isEmpty();
+                    schedule(urgent ? Math.min(pauseNanos, slice.nanos * PAUSE_FACTOR_LAGGING) : pauseNanos);
                     return;
                 }
                 scheduled = false;

@@ -29,6 +29,9 @@ public final class Throttle {
      */
     private static final long SLEEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+    /** The longest sleep for each write, so that a few writes a second hardly slow the work. */
+    private static final long SLEEP_NANOS_PER_WRITE = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final @Nullable LongSupplier writes; // null if unthrottled
     private long seen;
     private long began = System.nanoTime();
@@ -46,7 +49,7 @@ public final class Throttle {
     /**
      * Returns a throttle that slows down background work only while this member is applying writes.
      *
-     * @param writes supplies a number that changes with each write, such as the revision
+     * @param writes supplies a number that grows with each write, such as the revision
      */
     public static Throttle whileWriting(LongSupplier writes) {
         return new Throttle(writes);
@@ -68,7 +71,8 @@ public final class Throttle {
         }
         long now = writes.getAsLong();
         if (now != seen) {
-            LockSupport.parkNanos(Math.min(SLEEP_NANOS_MAX, worked * SLEEP_FACTOR));
+            LockSupport.parkNanos(Math.min(
+                    SLEEP_NANOS_MAX, Math.min(worked * SLEEP_FACTOR, Math.abs(now - seen) * SLEEP_NANOS_PER_WRITE)));
             seen = now;
         }
         began = System.nanoTime();

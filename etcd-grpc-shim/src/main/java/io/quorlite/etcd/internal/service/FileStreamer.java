@@ -24,6 +24,9 @@ final class FileStreamer<R> {
     /** The chunk size, the same as etcd's. */
     private static final int CHUNK_BYTES = 32 << 10;
 
+    /** How far the sending thread may run ahead of the connection. By default, it would wait after every chunk. */
+    private static final int BUFFERED_BYTES = 1 << 20;
+
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
             "the snapshot download was aborted because the client read too slowly; downloads must not stall, because"
                     + " the snapshot's temporary file occupies the member's disk until it is sent");
@@ -54,6 +57,7 @@ final class FileStreamer<R> {
         this.client = client;
         this.message = message;
         this.idleTimeout = idleTimeout;
+        client.setOnReadyThreshold(BUFFERED_BYTES);
         client.setOnReadyHandler(this::wake);
         client.setOnCancelHandler(this::wake);
     }
