@@ -55,7 +55,7 @@ final class GrpcSqlTransport implements SqlTransport, ResponseListener {
     /** Starts the session's gRPC stream. Returns {@code OK} if the server accepts the stream, or else its error. */
     GrpcStatus begin(Map<String, String> headers, long timeoutNanos) throws InterruptedException, TimeoutException {
         connection.start(SessionStream.METHOD, headers, this);
-        connection.await(begun, timeoutNanos);
+        connection.awaitHeaders(begun, timeoutNanos);
         return begun.join();
     }
 

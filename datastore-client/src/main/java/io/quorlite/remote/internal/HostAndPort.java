@@ -17,9 +17,11 @@ record HostAndPort(String host, int port) {
      */
     static HostAndPort parse(String text) throws SessionException {
         try {
-            URI uri = new URI("sql://" + text);
+            // URI rejects the underscores that Compose's host names may contain.
+            URI uri = new URI("sql://" + text.replace('_', 'x'));
             if (uri.getHost() != null && uri.getUserInfo() == null && uri.getPort() != 0 && uri.getPort() < 1 << 16) {
-                return new HostAndPort(uri.getHost(), uri.getPort() < 0 ? PORT : uri.getPort());
+                return new HostAndPort(
+                        text.substring(0, uri.getHost().length()), uri.getPort() < 0 ? PORT : uri.getPort());
             }
         } catch (URISyntaxException e) {
             // the exception below reports the invalid address

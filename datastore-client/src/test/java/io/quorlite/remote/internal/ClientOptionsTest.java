@@ -7,6 +7,7 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
 import io.quorlite.remote.RemoteProvider;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,5 +39,10 @@ class ClientOptionsTest {
         SessionException refusal =
                 catchThrowableOfType(SessionException.class, () -> new RemoteProvider().find(url(url)));
         assertThat(refusal).hasMessageContaining("%26").hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void acceptsAnUnderscoreInAHostName() throws Exception {
+        assertThat(HostAndPort.parse("my_db:1")).isEqualTo(new HostAndPort("my_db", 1));
     }
 }

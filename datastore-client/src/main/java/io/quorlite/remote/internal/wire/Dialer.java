@@ -8,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.ProxySelector;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -58,12 +57,20 @@ final class Dialer {
 
     private static ClientSocket connectDirectly(String host, int port, long deadlineNanos)
             throws IOException, InterruptedException {
-        IOException failure = new UnknownHostException(host + " has no address");
-        for (InetAddress address : resolve(host, deadlineNanos)) {
+        return connectToAny(resolve(host, deadlineNanos), port, deadlineNanos);
+    }
+
+    static ClientSocket connectToAny(InetAddress[] addresses, int port, long deadlineNanos)
+            throws IOException, InterruptedException {
+        IOException failure = new UnknownHostException("the host has no address");
+        for (int i = 0; i < addresses.length; i++) {
+            InetAddress address = addresses[i];
+            // Each remaining address gets an equal share of the time, because a host that is switched off does not
+            // respond.
+            long now = System.nanoTime();
+            long attemptDeadlineNanos = now + (deadlineNanos - now) / (addresses.length - i);
             try {
-                return ClientSocket.connect(new InetSocketAddress(address, port), deadlineNanos);
-            } catch (SocketTimeoutException e) {
-                throw e;
+                return ClientSocket.connect(new InetSocketAddress(address, port), attemptDeadlineNanos);
             } catch (IOException e) {
                 failure = e;
             } catch (UnsupportedOperationException | IllegalArgumentException e) {

@@ -30,6 +30,8 @@ public final class GrpcConnection implements AutoCloseable {
 
     static final int PING_TIMEOUT_SECONDS = 10;
 
+    private static final long HEADERS_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
     /** The buffer size in bytes, which is enough for an incomplete HTTP/2 frame plus a decrypted TLS record. */
     private static final int BUFFER_BYTES = 3 * Http2Codec.FRAME_BYTES_MAX;
 
@@ -205,6 +207,26 @@ public final class GrpcConnection implements AutoCloseable {
         } finally {
             reader.unlock();
         }
+    }
+
+    /** Waits like {@link #await} for response headers that no message follows. With TLS, nginx 1.22 buffers such headers until it has another frame to send, so this method requests one at growing intervals. */
+    public void awaitHeaders(Future<?> result, long timeoutNanos) throws InterruptedException, TimeoutException {
+        long startNanos = System.nanoTime();
+        for (long step = HEADERS_DELAY_NANOS; System.nanoTime() - startNanos + step < timeoutNanos; step *= 2) {
+            try {
+                await(result, step);
+                return;
+            } catch (TimeoutException notYet) {
+                lock.lock();
+                try {
+                    codec.requestAcknowledgement();
+                    flush();
+                } finally {
+                    lock.unlock();
+                }
+            }
+        }
+        await(result, timeoutNanos - (System.nanoTime() - startNanos));
     }
 
     /** Processes what the server has sent since the last call, so that the listener learns of a closed connection. */

@@ -136,6 +136,11 @@ final class Http2Codec {
         }
     }
 
+    /** Queues a frame that the server must acknowledge. Unlike a ping, a gRPC server accepts it at any rate. */
+    void requestAcknowledgement() {
+        queue(SETTINGS, 0, 0, ByteBuffer.allocate(0));
+    }
+
     void ping() {
         queue(PING, 0, 0, ByteBuffer.allocate(Long.BYTES));
     }

@@ -140,6 +140,39 @@ class GrpcConnectionTest implements ResponseListener {
         }
     }
 
+    /** A listener with a full backlog drops connection attempts, like a host that is switched off. */
+    @Test
+    void triesTheNextAddressIfTheFirstDoesNotRespond() throws Exception {
+        InetAddress[] addresses = {InetAddress.getByName("127.0.0.2"), InetAddress.getByName(LOOPBACK)};
+        try (ServerSocket server = listen();
+                ServerSocket full = new ServerSocket(server.getLocalPort(), 1, addresses[0]);
+                Socket first = new Socket(addresses[0], full.getLocalPort());
+                Socket second = new Socket(addresses[0], full.getLocalPort());
+                ClientSocket socket = Dialer.connectToAny(
+                        addresses, server.getLocalPort(), System.nanoTime() + TimeUnit.SECONDS.toNanos(2))) {
+            server.setSoTimeout(TIMEOUT_MILLIS);
+            socket.write(ByteBuffer.wrap(new byte[] {7}));
+            try (Socket accepted = server.accept()) {
+                assertThat(accepted.getInputStream().read()).isEqualTo(7);
+            }
+        }
+    }
+
+    @Test
+    void requestsAnAcknowledgementWhileHeadersAreLate() throws Exception {
+        try (ServerSocket server = listen()) {
+            try (GrpcConnection connection = call(LOOPBACK, server.getLocalPort())) {
+                assertThatThrownBy(() -> connection.awaitHeaders(closed, TimeUnit.MILLISECONDS.toNanos(500)))
+                        .isInstanceOf(TimeoutException.class);
+            }
+            try (Socket accepted = server.accept()) {
+                assertThat(accepted.getInputStream().readAllBytes())
+                        .as("empty settings")
+                        .endsWith(0, 0, 0, 4, 0, 0, 0, 0, 0);
+            }
+        }
+    }
+
     @Test
     void tlsHandshakeTimesOut() throws Exception {
         try (ServerSocket server = listen()) {
