@@ -2,12 +2,15 @@ package io.quorlite.agent.data.backup.targets;
 
 import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.agent.support.error.ExitCode;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.TrustManager;
+import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -111,7 +114,7 @@ final class S3Connection implements AutoCloseable {
                                 .circuitBreakerEnabled(false)
                                 .retryOnException(e -> S3Errors.code(e).equals("ConditionalRequestConflict"))
                                 .build()));
-        endpoint.ifPresent(builder::endpointOverride);
+        endpoint.ifPresent(url -> builder.endpointOverride(new HostAlias(url).url()));
         return builder.build();
     }
 
@@ -121,6 +124,12 @@ final class S3Connection implements AutoCloseable {
                 .socketTimeout(limits.stall())
                 .maxConnections(S3Limits.CONNECTIONS_MAX)
                 .useIdleConnectionReaper(false)
+                .dnsResolver(new SystemDefaultDnsResolver() {
+                    @Override
+                    public InetAddress[] resolve(String host) throws UnknownHostException {
+                        return super.resolve(new HostAlias(endpoint).realName(host));
+                    }
+                })
                 .expectContinueEnabled(false)
                 .proxyConfiguration(proxyConfiguration(proxy));
         if (endpoint.getScheme().equals("https")

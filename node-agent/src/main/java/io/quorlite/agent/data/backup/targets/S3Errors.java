@@ -47,7 +47,7 @@ final class S3Errors {
     /** Returns a URL's scheme, host and port, without any user name and password. */
     static String address(URI url) {
         int port = url.getPort() >= 0 ? url.getPort() : url.getScheme().equals("https") ? 443 : 80;
-        return url.getScheme() + "://" + url.getHost() + ":" + port;
+        return url.getScheme() + "://" + (url.getHost() == null ? url.getRawAuthority() : url.getHost() + ":" + port);
     }
 
     /** Returns S3's error code, such as {@code NoSuchKey}, or an empty string if the failure has none. */

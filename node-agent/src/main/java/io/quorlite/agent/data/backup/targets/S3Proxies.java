@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.backup.targets;
 
+import io.quorlite.agent.support.error.ExitCode;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
@@ -17,9 +18,18 @@ final class S3Proxies {
 
     /**
      * Returns the configured proxy, or else the proxy in the environment variables, such as {@code HTTPS_PROXY}. The
-     * variables never apply to a loopback address.
+     * variables never apply to a loopback address, or to a name with an underscore.
      */
     static Optional<URI> select(S3Settings settings, URI endpoint) throws TargetException {
+        if (new HostAlias(endpoint).isNeeded()) {
+            if (settings.proxy() != null) {
+                throw new TargetException(
+                        ExitCode.USAGE,
+                        "cannot reach " + endpoint
+                                + " through a proxy, because the host name has an underscore; use another name of the host");
+            }
+            return Optional.empty();
+        }
         if (settings.proxy() != null) {
             return Optional.of(settings.proxy());
         }

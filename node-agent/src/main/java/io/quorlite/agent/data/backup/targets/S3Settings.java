@@ -117,7 +117,7 @@ public record S3Settings(
     public static URI parseProxy(String text) {
         String problem = "must be a URL such as http://proxy.example.com:3128; percent-encode a user name and password";
         URI proxy = url(text, "http", problem);
-        if (proxy.getRawPath().length() > 1) {
+        if (proxy.getHost() == null || proxy.getRawPath().length() > 1) {
             throw new IllegalArgumentException(problem);
         }
         return proxy;
@@ -139,9 +139,14 @@ public record S3Settings(
             throw new IllegalArgumentException(
                     problem); // omit the cause: it quotes the URL, which may contain a secret
         }
+        HostAlias alias = new HostAlias(url);
+        if (alias.isNeeded() && "https".equals(url.getScheme())) {
+            throw new IllegalArgumentException(
+                    "cannot use https with an underscore in the host name, for which Java cannot verify a certificate; use another name of the host, or http");
+        }
         if (!List.of("http", "https").contains(String.valueOf(url.getScheme()))
-                || url.getHost() == null
-                || url.getPort() > PORT_MAX
+                || alias.url().getHost() == null
+                || alias.url().getPort() > PORT_MAX
                 || url.getRawQuery() != null
                 || url.getRawFragment() != null) {
             throw new IllegalArgumentException(problem);

@@ -42,7 +42,7 @@ final class WebIdentity implements AwsCredentialsProvider, SdkAutoCloseable {
                 .defaultsMode(DefaultsMode.STANDARD) // the mode "auto" would query the instance metadata
                 .overrideConfiguration(
                         all -> all.defaultProfileFile(ProfileFile.aggregator().build()));
-        custom.ifPresent(builder::endpointOverride);
+        custom.ifPresent(url -> builder.endpointOverride(new HostAlias(url).url()));
         sts = builder.build();
         provider = StsAssumeRoleWithWebIdentityCredentialsProvider.builder()
                 .stsClient(sts)

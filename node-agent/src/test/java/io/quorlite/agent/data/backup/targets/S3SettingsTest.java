@@ -113,4 +113,14 @@ class S3SettingsTest {
 
         assertThat(S3Proxies.select(settings, endpoint).map(URI::getHost)).isEqualTo(Optional.ofNullable(proxy));
     }
+
+    @Test
+    void hostWithAnUnderscoreGetsAnAliasForTheSdk() {
+        HostAlias alias = new HostAlias(S3Settings.parseEndpoint("http://my_s3:9000/a_b"));
+
+        assertThat(alias.url()).hasToString("http://my-s3:9000/a_b");
+        assertThat(alias.realName("my-bucket.my-s3")).isEqualTo("my-bucket.my_s3");
+        assertThatThrownBy(() -> S3Settings.parseEndpoint("my_s3"))
+                .hasMessageContaining("cannot use https with an underscore");
+    }
 }
