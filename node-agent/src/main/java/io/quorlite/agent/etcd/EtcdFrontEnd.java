@@ -28,6 +28,7 @@ import io.quorlite.agent.etcd.peer.PeerServer;
 import io.quorlite.agent.etcd.takeover.EtcdSetup;
 import io.quorlite.agent.etcd.takeover.Placeholder;
 import io.quorlite.agent.etcd.takeover.Takeover;
+import io.quorlite.agent.etcd.tls.FileTls;
 import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.config.InPlaceMove;
@@ -201,7 +202,9 @@ final class EtcdFrontEnd implements FrontEnd {
     public Datastore openStore(DatastoreConfig.Builder config) throws IOException {
         EtcdPeerPort peers = listeners.peers();
         Objects.requireNonNull(bootstrap).configure(config);
+        FileTls dialing = peers.usesTls() ? null : TlsOptions.PEER.loadForDialing(flags, folder.root());
         Datastore store = Datastore.open(config.clientUrls(clientUrls).build(), host);
+        peers.followSchemes(new PeerUrls(store)::usesTls, dialing);
         placeholder = Placeholder.keep(folder.root());
         peers.routes().put(ClusterListing.PATH, () -> Reply.text(200, Json.write(ClusterListing.of(store))));
         keeper = replicas.map(declared -> ReplicaKeeper.start(declared, store, peers))
@@ -377,10 +380,16 @@ final class EtcdFrontEnd implements FrontEnd {
                         flags.text(INITIAL_ADVERTISE_PEER_URLS));
             }
         }
+        PeerUrls listed = new PeerUrls(store);
+        if (!first && !listed.haveOwnScheme(listed.of(self.id(), self.peerAddress()))) {
+            LOG.warn(
+                    "the member list has another scheme for this member than {}, so peers connect slowly; to correct it: etcdctl member update {} --peer-urls={}",
+                    LISTEN_PEER_URLS,
+                    Long.toHexString(self.id()),
+                    flags.text(INITIAL_ADVERTISE_PEER_URLS));
+        }
         if (first) {
-            new PeerUrls(store)
-                    .store(self.id(), urls.stream().map(EtcdUrl::text).toList())
-                    .get();
+            listed.store(self.id(), urls.stream().map(EtcdUrl::text).toList()).get();
             DurableFile.replace(folder.etcdCommandMarker(), "");
         }
     }

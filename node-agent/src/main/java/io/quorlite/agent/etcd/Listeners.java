@@ -143,9 +143,8 @@ record Listeners(List<ClientListener> clients, EtcdPeerPort peers, List<EtcdPeer
                 flags.isSet(INITIAL_ADVERTISE_PEER_URLS) ? flags.urls(INITIAL_ADVERTISE_PEER_URLS) : List.of();
         if (Stream.concat(urls.stream(), advertised.stream())
                 .anyMatch(url -> url.isUnix() || url.usesTls() != urls.get(0).usesTls())) {
-            throw usage(
-                    "the URLs in " + LISTEN_PEER_URLS + " and " + INITIAL_ADVERTISE_PEER_URLS
-                            + " must be all http or all https, because Quorlite connects to all peers over TCP in the same way");
+            throw usage("the URLs in " + LISTEN_PEER_URLS + " and " + INITIAL_ADVERTISE_PEER_URLS
+                    + " must be all http or all https, because a member has one peer address, over TCP");
         }
         List<InetSocketAddress> addresses = urls.stream()
                 .map(url -> (InetSocketAddress) bindable(flags, LISTEN_PEER_URLS, url))

@@ -37,6 +37,7 @@ import io.quorlite.agent.etcd.tls.TlsFiles.KeyPairFiles;
 import io.quorlite.agent.etcd.tls.TlsVersions;
 import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
@@ -106,12 +107,11 @@ record TlsOptions(
      * @throws AgentException if a file is invalid, or a flag would have no effect
      */
     @Nullable FileTls load(FlagValues flags, List<EtcdUrl> urls, Path dataDirectory) throws IOException {
-        TlsVersions versions =
-                TlsVersions.of(flags.text(TLS_MIN_VERSION), flags.text(TLS_MAX_VERSION), flags.list(CIPHER_SUITES));
-        List<EtcdFlag> needCa = List.of(certificateAuth, revocations, allowedCommonNames, allowedHosts);
+        TlsVersions versions = versions(flags);
+
         if (urls.stream().noneMatch(EtcdUrl::usesTls)) {
             List<EtcdFlag> restricting =
-                    Stream.concat(Stream.of(trustedCa), needCa.stream()).toList();
+                    Stream.concat(Stream.of(trustedCa), needingCa()).toList();
             if (!isPeer()) {
                 refuseChanged(
                         flags,
@@ -122,12 +122,42 @@ record TlsOptions(
                     .filter(flags::isChanged)
                     .toList();
             if (!unused.isEmpty()) {
-                LOG.warn("ignoring {}: no URL in {} uses TLS, so {}s are not authenticated", unused, listenUrls, side);
+                LOG.warn(
+                        "ignoring {} for incoming connections: no URL in {} uses TLS, so {}s are not authenticated",
+                        unused,
+                        listenUrls,
+                        side);
             }
             return null;
         }
+        return load(flags, urls, dataDirectory, versions);
+    }
+
+    /** Loads the certificates with which a member that listens without TLS dials the members that have moved to TLS. Returns null if the flags name none, or invalid ones. */
+    @Nullable FileTls loadForDialing(FlagValues flags, Path dataDirectory) {
+        if (!flags.isSet(certificate) && !flags.isOn(selfSigned)) {
+            return null;
+        }
+        try {
+            return load(flags, flags.urls(listenUrls), dataDirectory, versions(flags));
+        } catch (IOException | AgentException e) {
+            LOG.warn("this member cannot connect to peers with https URLs: {}", ErrorTranslator.describe(e));
+            return null;
+        }
+    }
+
+    private static TlsVersions versions(FlagValues flags) {
+        return TlsVersions.of(flags.text(TLS_MIN_VERSION), flags.text(TLS_MAX_VERSION), flags.list(CIPHER_SUITES));
+    }
+
+    private Stream<EtcdFlag> needingCa() {
+        return Stream.of(certificateAuth, revocations, allowedCommonNames, allowedHosts);
+    }
+
+    private FileTls load(FlagValues flags, List<EtcdUrl> urls, Path dataDirectory, TlsVersions versions)
+            throws IOException {
         if (!flags.isSet(trustedCa)) {
-            refuseChanged(flags, needCa.stream(), "no CA verifies " + side + " certificates; set " + trustedCa);
+            refuseChanged(flags, needingCa(), "no CA verifies " + side + " certificates; set " + trustedCa);
         }
         KeyPairFiles given = pair(flags, certificate, key);
         if (given == null && !flags.isOn(selfSigned)) {

@@ -54,7 +54,11 @@ final class CertificateFiles {
 
     X509Certificate issue(String name, String algorithm, X500Name subject, List<Extension> extensions, String... hosts)
             throws Exception {
-        KeyPair own = TestKeys.of(algorithm);
+        return issue(name, TestKeys.of(algorithm), subject, extensions, hosts);
+    }
+
+    X509Certificate issue(String name, KeyPair own, X500Name subject, List<Extension> extensions, String... hosts)
+            throws Exception {
         X509v3CertificateBuilder builder = builder(subject, own);
         for (Extension extension : extensions) {
             builder.addExtension(extension);

@@ -14,9 +14,11 @@ import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.bouncycastle.asn1.misc.MiscObjectIdentifiers;
 import org.bouncycastle.asn1.misc.NetscapeCertType;
 import org.bouncycastle.asn1.x500.RDN;
@@ -122,6 +124,37 @@ class PeerTlsFlagsTest {
 
         assertAdmitted(ca.peerFlags("nameless"));
         assertRejected(other.peerFlags("nameless") + "--peer-trusted-ca-file=" + ca.file("ca.crt"));
+    }
+
+    @Test
+    void rejectsAShortKeyInACertificateThatOnlyBouncyCastleParses() throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(768);
+        ca.issue("weak", generator.generateKeyPair(), new X500Name(new RDN[0]), List.of(), "127.0.0.1");
+        port = FreePorts.drawOne();
+
+        assertThatThrownBy(() -> Objects.requireNonNull(
+                                peerPort(ca.peerFlags("weak")).tls())
+                        .verifyOwn("127.0.0.1"))
+                .hasMessageContaining("768 bits");
+    }
+
+    @Test
+    void dialsWithTheSchemeOfTheMemberList() throws Exception {
+        serve(ca.peerFlags("server"));
+        PeerAddress server = new PeerAddress("127.0.0.1", port);
+        EtcdPeerPort plain = peerPort("--listen-peer-urls=http://127.0.0.1:1");
+        assertThatIOException()
+                .isThrownBy(() -> plain.client().get(server, "/hello").close());
+
+        plain.followSchemes(
+                server::equals,
+                TlsOptions.PEER.loadForDialing(
+                        EtcdFlags.of(ca.peerFlags("client").strip()), folder));
+
+        try (PeerClient.Response response = plain.client().get(server, "/hello")) {
+            assertThat(response.text()).isEqualTo("hello");
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,31 @@ class SameLaunchIT {
             }
             assertThat(shell.run("stop; wipe; launch '" + quorlite + "'").printed())
                     .as(() -> "a new cluster: " + logs())
+                    .isEqualTo(ofEtcd);
+        }
+    }
+
+    static IntStream sources() {
+        return IntStream.range(0, 16);
+    }
+
+    @ParameterizedTest
+    @MethodSource("sources")
+    void ranksFlagsVariablesAndFilesLikeEtcd(int sources) throws Exception {
+        assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
+        assumeTrue(PrivateShell.isAllowed(), "this user may not create a network namespace");
+        Path real = RealEtcd.binDirectory().orElseThrow().resolve("etcd");
+        try (PrivateShell shell = new PrivateShell(folder, List.of(real.resolveSibling("")))) {
+            assertThat(shell.run(". '" + CASES + "' && prepare_host && sources " + sources)
+                            .exitCode())
+                    .isZero();
+            List<String> ofEtcd = shell.run("launch '" + real + "'").printed();
+            boolean conflict = sources == 3; // a flag and its variable, without a file
+            assertThat(ofEtcd).last().asString().startsWith(conflict ? "failed: " : "member ");
+
+            assertThat(shell.run("stop; wipe; launch '" + Launcher.path().resolveSibling("etcd") + "'")
+                            .printed())
+                    .as(this::logs)
                     .isEqualTo(ofEtcd);
         }
     }

@@ -50,14 +50,14 @@ public record MemberIdentity(
 
     /** Creates the identity that {@code settings} would give a member at its first start. */
     static MemberIdentity of(MemberSettings settings) {
-        requireWord("name", settings.name());
-        requireWord("cluster token", settings.clusterToken());
+        requireText("name", settings.name());
+        requireText("cluster token", settings.clusterToken());
         if (settings.peers().isEmpty()) {
             MemberSettings.Invitation invitation = settings.invitation();
             return invitation == null ? ofSingleNode(settings) : ofJoiningMember(settings, invitation);
         }
         List<Member> configured = settings.peers();
-        configured.forEach(member -> requireWord("name", member.name()));
+        configured.forEach(member -> requireText("name", member.name()));
         List<Member> members = StaticCluster.identify(settings.clusterToken(), configured);
         Member self = members.stream()
                 .filter(member -> member.name().equals(settings.name()))
@@ -102,10 +102,10 @@ public record MemberIdentity(
         return Math.max(1, random.nextLong() >>> 1); // positive, because some clients store IDs as signed integers
     }
 
-    private static void requireWord(String what, String value) {
-        if (value.isEmpty() || value.chars().anyMatch(c -> c <= ' ')) {
+    private static void requireText(String what, String value) {
+        if (value.isBlank() || value.chars().anyMatch(c -> c < ' ')) {
             throw new IllegalArgumentException(
-                    "the " + what + " must not be empty or contain whitespace: '" + value + "'");
+                    "the " + what + " must not be blank or contain control characters: '" + value + "'");
         }
     }
 
@@ -133,7 +133,7 @@ public record MemberIdentity(
     }
 
     MemberIdentity withName(String newName) {
-        requireWord("name", newName);
+        requireText("name", newName);
         return new MemberIdentity(clusterId, clusterToken, memberId, newName, initialMembers, address, survivorPending);
     }
 
@@ -248,10 +248,12 @@ public record MemberIdentity(
     }
 
     private static Member member(String[] words) {
-        if (words.length != 5 || !words[0].equals("member")) {
+        if (words.length < 5 || !words[0].equals("member")) {
             throw new IllegalArgumentException("malformed member line in the identity file");
         }
-        return new Member(id(words[1]), words[2], PeerAddress.parse(words[3]), words[4].equals("learner"));
+        int address = words.length - 2;
+        String name = String.join(" ", List.of(words).subList(2, address));
+        return new Member(id(words[1]), name, PeerAddress.parse(words[address]), words[address + 1].equals("learner"));
     }
 
     private static String field(String line, String label) {

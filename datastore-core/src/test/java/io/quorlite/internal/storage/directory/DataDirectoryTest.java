@@ -150,8 +150,8 @@ class DataDirectoryTest {
                         openAndClose(temp, settings("n1", "token", List.of(member("n1", 1), member("n2", 1)))))
                 .withMessageContaining("same peer address");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> openAndClose(temp, settings("with blank", "token", List.of())))
-                .withMessageContaining("whitespace");
+                .isThrownBy(() -> openAndClose(temp, settings("with\nblank", "token", List.of())))
+                .withMessageContaining("control characters");
     }
 
     private static MemberIdentity openAndClose(Path directory, MemberSettings settings) throws IOException {

@@ -22,7 +22,9 @@ import io.quorlite.etcd.proto.rpc.MemberUpdateResponse;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.replication.PeerAddress;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -84,7 +86,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                                         : unlessTaken(
                                                 joiningMember.id(),
                                                 request.getPeerURLsList(),
-                                                () -> membership.add(joiningMember));
+                                                () -> storingUrls(
+                                                        membership.add(joiningMember),
+                                                        joiningMember.id(),
+                                                        request.getPeerURLsList()));
                             });
                     return added.thenApply(outcome -> {
                         requireSuccess(outcome, request.getIsLearner());
@@ -137,10 +142,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 client,
                 () -> {
                     PeerAddress address = address(request.getPeerURLsList());
-                    return unlessTaken(
-                            request.getID(),
-                            request.getPeerURLsList(),
-                            () -> membership.move(request.getID(), address));
+                    return unlessTaken(request.getID(), request.getPeerURLsList(), () -> update(request, address));
                 },
                 members -> MemberUpdateResponse.newBuilder()
                         .setHeader(mapper.header(NO_REVISION))
@@ -148,14 +150,26 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .build());
     }
 
+    /** Moves a member and stores its URLs. The members dial by the stored scheme, so a change of scheme fails if it cannot be stored. */
+    private CompletableFuture<MemberOutcome> update(MemberUpdateRequest request, PeerAddress address) {
+        Map<Long, List<String>> present = new HashMap<>();
+        members().forEach(member -> present.put(member.getID(), member.getPeerURLsList()));
+        List<String> wanted = request.getPeerURLsList();
+        CompletableFuture<MemberOutcome> moved = membership.move(request.getID(), address);
+        if (urls.haveOwnScheme(wanted) && present.values().stream().allMatch(urls::haveOwnScheme)) {
+            return storingUrls(moved, request.getID(), wanted);
+        }
+        return moved.thenCompose(outcome -> outcome == MemberOutcome.DONE
+                ? urls.storeWithSchemes(request.getID(), wanted, present).thenApply(stored -> outcome)
+                : CompletableFuture.completedFuture(outcome));
+    }
+
     /** Runs a change that gives a member the URLs {@code wanted}, unless another member has one of those URLs. */
     private CompletableFuture<MemberOutcome> unlessTaken(
             long memberId, List<String> wanted, Supplier<CompletableFuture<MemberOutcome>> change) {
         boolean taken = members().stream()
                 .anyMatch(other -> other.getID() != memberId && !Collections.disjoint(other.getPeerURLsList(), wanted));
-        return taken
-                ? CompletableFuture.completedFuture(MemberOutcome.ADDRESS_TAKEN)
-                : storingUrls(change.get(), memberId, wanted);
+        return taken ? CompletableFuture.completedFuture(MemberOutcome.ADDRESS_TAKEN) : change.get();
     }
 
     /** Stores a member's URLs after {@code change} has succeeded. */

@@ -4,19 +4,22 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * The members' peer URLs in etcd's API. A member has only one peer address, which comes from the URL that sorts first.
- * If a member has several URLs, a system record lists them, one per line. Thread-safe.
+ * A system record lists the URLs, one per line, if a member has several, or after a member was moved to the other scheme. Thread-safe.
  */
 public final class PeerUrls {
     private static final String RECORD_PREFIX = "members/peer-urls/";
@@ -33,9 +36,7 @@ public final class PeerUrls {
     /** Returns the URLs of the member that is reached at {@code address}. */
     public List<String> of(long memberId, PeerAddress address) {
         return records.get(recordName(memberId))
-                .map(found -> new String(found.value().unsafeArray(), StandardCharsets.UTF_8)
-                        .lines()
-                        .toList())
+                .map(PeerUrls::decode)
                 .filter(urls -> address(urls).equals(Optional.of(address))) // ignore URLs from before an address change
                 .orElse(List.of((secured ? "https://" : "http://") + address));
     }
@@ -52,6 +53,49 @@ public final class PeerUrls {
         }
         Bytes value = sorted.size() <= 1 ? null : Bytes.utf8(String.join("\n", sorted));
         return records.commit(new SystemTxn(List.of(), List.of(new SystemTxn.Change(name, value))));
+    }
+
+    /**
+     * Stores a member's URLs, and those of all members that have no record. Without a record, a member assumes its own scheme for the others, which is wrong after its restart with a new scheme.
+     *
+     * @param present the URLs of all members, by ID
+     */
+    CompletableFuture<Boolean> storeWithSchemes(long memberId, List<String> urls, Map<Long, List<String>> present) {
+
+        Map<Long, List<String>> written = new TreeMap<>(present);
+        written.keySet().removeIf(id -> records.get(recordName(id)).isPresent());
+        written.put(memberId, urls.stream().distinct().sorted().toList());
+        return records.commit(new SystemTxn(
+                List.of(),
+                written.entrySet().stream()
+                        .map(each -> new SystemTxn.Change(
+                                recordName(each.getKey()), Bytes.utf8(String.join("\n", each.getValue()))))
+                        .toList()));
+    }
+
+    /** Returns whether the member at {@code address} has an https URL. Does not block. */
+    public boolean usesTls(PeerAddress address) {
+        return records.list(RECORD_PREFIX).stream()
+                .map(PeerUrls::decode)
+                .filter(urls -> address(urls).equals(Optional.of(address)))
+                .map(urls -> isHttps(urls.get(0)))
+                .reduce(Boolean::logicalOr)
+                .orElse(secured);
+    }
+
+    /** Returns whether all {@code urls} have the scheme of this member's peer port. */
+    public boolean haveOwnScheme(List<String> urls) {
+        return urls.stream().allMatch(url -> isHttps(url) == secured);
+    }
+
+    private static boolean isHttps(String url) {
+        return url.startsWith("https:");
+    }
+
+    private static List<String> decode(SystemRecord found) {
+        return new String(found.value().unsafeArray(), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
     }
 
     /** Returns the changes that delete the system records with the peer URLs of removed members. */

@@ -81,6 +81,8 @@ public final class FlagParser {
     public static FlagValues resolve(Request.Run run, Map<String, String> environment) {
         List<String> warnings = new ArrayList<>();
         Map<String, String> values = new HashMap<>(run.flags());
+        String named = run.flags().getOrDefault(EtcdFlag.CONFIG_FILE.key(), "");
+        String file = named.isEmpty() ? environment.getOrDefault("ETCD_CONFIG_FILE", "") : named;
         new TreeMap<>(environment).forEach((variable, value) -> {
             if (!variable.startsWith(VARIABLE_PREFIX) || value.isEmpty()) {
                 return;
@@ -92,6 +94,11 @@ public final class FlagParser {
                 warnings.add("unrecognized environment variable " + variable);
                 return;
             }
+            if (!file.isEmpty()) { // etcd does not parse the variables then, so none of them is invalid or in conflict
+                values.putIfAbsent(
+                        key, TRUE.contains(value) || FALSE.contains(value) ? normalized(key, value, variable) : value);
+                return;
+            }
             String wanted = normalized(key, value, variable);
             String given = values.put(key, wanted);
             if (given != null && !given.equals(wanted)) {
@@ -99,8 +106,8 @@ public final class FlagParser {
                         + variable + ", or remove --" + key);
             }
         });
-        String file = values.remove(EtcdFlag.CONFIG_FILE.key());
-        if (file == null || file.isEmpty()) {
+        values.remove(EtcdFlag.CONFIG_FILE.key());
+        if (file.isEmpty()) {
             return new FlagValues(DerivedDefaults.apply(values, DerivedDefaults::hostAddress), warnings);
         }
         Map<String, String> inFile = EtcdConfigFile.read(Path.of(file), warnings);
@@ -132,7 +139,7 @@ public final class FlagParser {
 
     /** Returns a boolean's value as {@code true} or {@code false}, and any other value unchanged. */
     static String normalized(String key, String value, String source) {
-        if (!isBoolean(key)) {
+        if (!isBoolean(key) || UnsupportedFlag.isObsolete(key)) {
             return value;
         }
         if (!TRUE.contains(value) && !FALSE.contains(value)) {

@@ -22,6 +22,8 @@ public record UnsupportedFlag(String key, boolean isBoolean, Handling handling, 
         REFUSED_AT_BOOTSTRAP
     }
 
+    private static final String OBSOLETE = "etcd ignores it too";
+
     static final List<UnsupportedFlag> ALL = table();
 
     /** Builds the table. A question mark after a name marks a flag that takes no value. */
@@ -33,6 +35,12 @@ public record UnsupportedFlag(String key, boolean isBoolean, Handling handling, 
                 "backend-batch-interval backend-batch-limit backend-bbolt-freelist-type memory-mlock? max-snapshots"
                         + " max-wals bootstrap-defrag-threshold-megabytes compaction-batch-limit"
                         + " compaction-sleep-interval txn-mode-write-with-shared-buffer? stop-grpc-service-on-defrag?");
+        ignore(
+                all,
+                OBSOLETE,
+                "v? vv? force? snapshot? config? cluster-active-size? cluster-remove-delay? cluster-sync-interval?"
+                        + " max-result-buffer? max-retry-attempts? retry-interval? peer-heartbeat-interval?"
+                        + " peer-election-timeout? test.coverprofile? test.outputdir?");
         ignore(all, "every acknowledged write is synced to disk", "unsafe-no-fsync?");
         ignore(all, "the heartbeat interval is a tenth of --election-timeout", "heartbeat-interval");
         ignore(
@@ -83,6 +91,11 @@ public record UnsupportedFlag(String key, boolean isBoolean, Handling handling, 
         for (String key : keys.split(" ", -1)) {
             all.add(new UnsupportedFlag(key.replace("?", ""), key.endsWith("?"), handling, reason));
         }
+    }
+
+    /** Returns whether etcd ignores the flag {@code key}. Such a flag takes any value after an equals sign, or none. */
+    static boolean isObsolete(String key) {
+        return ALL.stream().anyMatch(flag -> flag.key.equals(key) && flag.reason.equals(OBSOLETE));
     }
 
     /** Returns whether {@code value} leaves the flag's feature off. */

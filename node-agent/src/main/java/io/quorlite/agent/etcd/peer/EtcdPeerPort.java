@@ -10,8 +10,12 @@ import io.quorlite.replication.PeerAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 public final class EtcdPeerPort implements PeerPort {
     private static final int THREADS = 4;
+    private static final int OWN_SCHEME_INTERVAL = 4;
     private static final int HTTP_CONNECTIONS_MAX = 64;
 
     private final List<InetSocketAddress> addresses;
@@ -28,6 +33,8 @@ public final class EtcdPeerPort implements PeerPort {
     private final AtomicInteger httpConnections = new AtomicInteger();
     private final ThreadPoolExecutor executor = DaemonThreads.boundedPool(
             THREADS, HTTP_CONNECTIONS_MAX, Duration.ofSeconds(10), DaemonThreads.named("peer-http"));
+    private final Map<PeerAddress, Integer> dialsWithOtherScheme = new ConcurrentHashMap<>();
+    private volatile Function<PeerAddress, @Nullable FileTls> dialing;
     private volatile boolean announced;
 
     /**
@@ -39,6 +46,7 @@ public final class EtcdPeerPort implements PeerPort {
     public EtcdPeerPort(List<InetSocketAddress> addresses, @Nullable FileTls tls, boolean checksClientAddress) {
         this.addresses = List.copyOf(addresses);
         this.tls = tls;
+        this.dialing = peer -> tls;
         this.checksClientAddress = checksClientAddress;
     }
 
@@ -53,7 +61,16 @@ public final class EtcdPeerPort implements PeerPort {
 
     /** Returns a client for the routes of other members. */
     public PeerClient client() {
-        return new PeerClient(tls);
+        return new PeerClient(peer -> dialing.apply(peer));
+    }
+
+    /**
+     * Makes connections follow the scheme in the member list, so that members can move to TLS one at a time. A member with TLS dials without it only if the member list says so.
+     *
+     * @param certificates the certificates for dialing if this port is plaintext
+     */
+    public void followSchemes(Predicate<PeerAddress> usesTls, @Nullable FileTls certificates) {
+        dialing = peer -> !usesTls.test(peer) ? null : tls != null ? tls : certificates;
     }
 
     /** Returns whether the cluster has committed this member's name and client URLs. */
@@ -88,9 +105,16 @@ public final class EtcdPeerPort implements PeerPort {
 
     @Override
     public void secureDialed(ChannelPipeline pipeline, PeerAddress peer) {
-        if (tls != null) {
-            SSLEngine engine = tls.dialing(peer);
-            pipeline.addLast(new SslHandler(engine), new PeerCertificateGate(tls, engine, null));
+        FileTls chosen = dialing.apply(peer);
+        // The member list is ahead of a peer between "member update" and its restart, and behind if that step was
+        // skipped.
+        if ((chosen != null) != usesTls()
+                && dialsWithOtherScheme.merge(peer, 1, Integer::sum) % OWN_SCHEME_INTERVAL == 0) {
+            chosen = tls;
+        }
+        if (chosen != null) {
+            SSLEngine engine = chosen.dialing(peer);
+            pipeline.addLast(new SslHandler(engine), new PeerCertificateGate(chosen, engine, null));
         }
     }
 

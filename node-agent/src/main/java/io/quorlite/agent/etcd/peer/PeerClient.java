@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +23,11 @@ public final class PeerClient {
     private static final int READ_MILLIS = 10_000;
     private static final int TEXT_BYTES_MAX = 4 << 20;
 
-    private final @Nullable FileTls tls;
+    private final Function<PeerAddress, @Nullable FileTls> certificates;
 
-    /** @param tls null for plaintext */
-    public PeerClient(@Nullable FileTls tls) {
-        this.tls = tls;
+    /** @param certificates returns the certificates for a peer, or null for plaintext */
+    public PeerClient(Function<PeerAddress, @Nullable FileTls> certificates) {
+        this.certificates = certificates;
     }
 
     /**
@@ -61,6 +62,7 @@ public final class PeerClient {
         try {
             plain.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_MILLIS);
             plain.setSoTimeout(readMillis);
+            FileTls tls = certificates.apply(peer);
             Socket socket = tls == null ? plain : tls.dialing(peer, plain);
             String request = method + " " + path + " HTTP/1.1\r\nHost: " + peer + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));

@@ -66,7 +66,7 @@ record GoTrust(List<X509Certificate> authorities) {
             parameters.setDate(time);
             parameters.addCertStore(
                     CertStore.getInstance("Collection", new CollectionCertStoreParameters(List.of(chain))));
-            LenientCertificates.pathBuilder(chain).build(parameters);
+            LenientCertificates.buildPath(chain, parameters);
         } catch (CertificateException e) {
             throw e;
         } catch (GeneralSecurityException e) {

@@ -2,9 +2,11 @@ package io.quorlite.agent.etcd.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
+import java.security.PublicKey;
 import java.security.Security;
 import java.security.cert.CRL;
 import java.security.cert.CRLException;
@@ -15,7 +17,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateFactorySpi;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.PKIXCertPathBuilderResult;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.DSAKey;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -67,19 +74,40 @@ final class LenientCertificates extends CertificateFactorySpi {
         Security.insertProviderAt(new Registration(), 1);
     }
 
-    /**
-     * Returns the JDK's PKIX path builder, or Bouncy Castle's if Bouncy Castle parsed any certificate of the chain.
-     */
-    static CertPathBuilder pathBuilder(X509Certificate[] chain) throws GeneralSecurityException {
+    /** Builds a certification path with the JDK, or with Bouncy Castle if Bouncy Castle parsed any certificate of the chain. */
+    static void buildPath(X509Certificate[] chain, PKIXBuilderParameters parameters) throws GeneralSecurityException {
         if (Stream.of(chain).noneMatch(each -> each.getClass().getName().startsWith("org.bouncycastle."))) {
-            return CertPathBuilder.getInstance("PKIX");
+            CertPathBuilder.getInstance("PKIX").build(parameters);
+            return;
         }
-        if (Stream.of(chain)
-                .anyMatch(each ->
-                        each.getSigAlgName().startsWith("MD"))) { // the JDK's own path builder rejects MD2 and MD5 too
-            throw new CertificateException("a certificate is signed with MD2 or MD5");
+        // Bouncy Castle lacks the JDK's constraints on algorithms and key sizes.
+        var path = (PKIXCertPathBuilderResult)
+                CertPathBuilder.getInstance("PKIX", Fallback.PROVIDER).build(parameters);
+        requireStrong(path.getTrustAnchor().getCAPublicKey());
+        for (Certificate each : path.getCertPath().getCertificates()) {
+            if (((X509Certificate) each).getSigAlgName().startsWith("MD")) {
+                throw new CertificateException("a certificate is signed with MD2 or MD5");
+            }
+            requireStrong(each.getPublicKey());
         }
-        return CertPathBuilder.getInstance("PKIX", Fallback.PROVIDER);
+    }
+
+    /** Applies the minimum key sizes in the JDK's default {@code jdk.certpath.disabledAlgorithms}. */
+    private static void requireStrong(PublicKey key) throws CertificateException {
+        if (key instanceof RSAKey rsa) {
+            requireBits(key, rsa.getModulus(), 1024);
+        } else if (key instanceof DSAKey dsa && dsa.getParams() != null) {
+            requireBits(key, dsa.getParams().getP(), 1024);
+        } else if (key instanceof ECKey ec) {
+            requireBits(key, ec.getParams().getOrder(), 224);
+        }
+    }
+
+    private static void requireBits(PublicKey key, BigInteger size, int bitsMin) throws CertificateException {
+        if (size.bitLength() < bitsMin) {
+            throw new CertificateException("a certificate's " + key.getAlgorithm() + " key has " + size.bitLength()
+                    + " bits; reissue it with at least " + bitsMin);
+        }
     }
 
     @Override

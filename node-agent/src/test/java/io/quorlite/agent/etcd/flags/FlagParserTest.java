@@ -189,4 +189,15 @@ class FlagParserTest {
         assertThat(EtcdHelp.help().lines()).contains("  --unsafe-no-fsync", "  --name 'default'");
         assertThat(EtcdHelp.version()).matches("(?s)etcd Version: 3\\.\\d+\\.\\d+\n.*Quorlite.*");
     }
+
+    @Test
+    void fileOfTheFlagReplacesConflictingAndInvalidVariables() throws IOException {
+        Path file = Files.writeString(folder.resolve("etcd.yaml"), "name: file");
+        Map<String, String> variables =
+                Map.of("ETCD_CONFIG_FILE", "missing", "ETCD_NAME", "variable", "ETCD_PRE_VOTE", "invalid");
+
+        assertThat(flags(variables, "--name=flag", "--v=2", "--vv", "--config-file=" + file)
+                        .text(EtcdFlag.NAME))
+                .isEqualTo("file");
+    }
 }

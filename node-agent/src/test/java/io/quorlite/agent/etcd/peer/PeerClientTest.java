@@ -83,7 +83,7 @@ class PeerClientTest {
                 }
             });
             new Thread(serving, "scripted-peer").start();
-            return new PeerClient(null).get(new PeerAddress("127.0.0.1", server.getLocalPort()), "/");
+            return new PeerClient(peer -> null).get(new PeerAddress("127.0.0.1", server.getLocalPort()), "/");
         }
     }
 }
