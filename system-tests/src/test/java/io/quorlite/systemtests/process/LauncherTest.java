@@ -225,14 +225,19 @@ class LauncherTest {
         Path program = releaseWithFakeJava();
         String v2 = "memory.max";
         String v1 = "memory/memory.limit_in_bytes";
+        long hostKib = Long.parseLong(
+                Files.readAllLines(Path.of("/proc/meminfo")).get(0).replaceAll("\\D", ""));
+        String ofHost = " -Xmx" + Math.max(1_024, Math.min(8_192, hostKib / 1_024 / 4)) + "m ";
 
         assertThat(withLimit(program, "auto", v2, 256L << 20).out()).contains(" -Xmx64m ");
         assertThat(withLimit(program, "auto", v2, 4L << 30).out()).contains(" -Xmx1984m ");
         assertThat(withLimit(program, "auto", v2, 1L << 40).out()).contains(" -Xmx31744m ");
-        assertThat(withLimit(program, "auto", v2, "max").out()).contains(" -Xmx1024m ");
+        assertThat(withLimit(program, "auto", v2, "max").out()).contains(ofHost);
         assertThat(withLimit(program, "auto", v1, 1L << 30).out()).contains(" -Xmx448m ");
-        assertThat(withLimit(program, "auto", v1, 9223372036854771712L).out()).contains(" -Xmx1024m ");
+        assertThat(withLimit(program, "auto", v1, 9223372036854771712L).out()).contains(ofHost);
         assertThat(withLimit(program, "100m", v2, 4L << 30).out()).contains(" -Xmx100m ");
+        assertThat(withLimit(program, "", v2, "max").out()).contains(ofHost);
+        assertThat(withLimit(program, "", v2, 1L << 30).out()).contains(" -Xmx1024m ");
         assertThat(withLimit(program, "", v2, 4L << 30).out()).contains(" -Xmx1024m ");
 
         CommandResult tooSmall = withLimit(program, "auto", v2, 255L << 20);

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeHeap {
     private static final String VARIABLE = "NODE_AGENT_HEAP";
-    private static final long DEFAULT_BYTES = 1L << 30;
+
+    /** The heap that the launcher script gives a node on this host by default. */
+    private static final long DEFAULT_BYTES = Long.getLong("node.agent.heap.default", 1024) << 20;
+
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15})(?:([kmg])i?b?)?", Pattern.CASE_INSENSITIVE);
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^\\s*(?:export\\s+)?" + VARIABLE + "=[\"']?(\\w+)");
 
@@ -67,7 +70,7 @@ final class NodeHeap {
     }
 
     /**
-     * Parses a heap size such as {@code 2g} into bytes, as the launcher script does. Returns the default of 1 GiB for
+     * Parses a heap size such as {@code 2g} into bytes, as the launcher script does. Returns the default for
      * null or invalid text; the launcher script reports an invalid size when the node starts.
      */
     private static long bytes(@Nullable String text) {
