@@ -84,7 +84,7 @@ class ArchitectureTest {
     static final ArchRule internalPackagesAreFreeOfCycles =
             slices().matching("io.quorlite.(*).internal.(*)").should().beFreeOfCycles();
 
-    /** Only the mapper and the services translate protobuf messages. WatchCall counts as part of the watch service. */
+    /** Only the mapper and the services translate protobuf messages. WatchCall and KeepAliveStream count as parts of their services. */
     @ArchTest
     static final ArchRule onlyTheMapperAndTheServicesUseGeneratedTypes = noClasses()
             .that()
@@ -95,6 +95,8 @@ class ArchitectureTest {
             .doNotHaveSimpleName("ProtoMapper")
             .and()
             .doNotHaveSimpleName("WatchCall")
+            .and()
+            .doNotHaveSimpleName("KeepAliveStream")
             .and(DescribedPredicate.not(
                     DescribedPredicate.describe("inside such a class", ArchitectureTest::isInsideServiceOrMapper)))
             .should()
@@ -131,6 +133,7 @@ class ArchitectureTest {
                 .map(outer -> outer.getSimpleName().endsWith("Service")
                         || outer.getSimpleName().equals("ProtoMapper")
                         || outer.getSimpleName().equals("WatchCall")
+                        || outer.getSimpleName().equals("KeepAliveStream")
                         || isInsideServiceOrMapper(outer))
                 .orElse(false);
     }

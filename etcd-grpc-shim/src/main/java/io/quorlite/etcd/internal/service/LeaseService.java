@@ -1,10 +1,8 @@
 package io.quorlite.etcd.internal.service;
 
-import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.StoreClient;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
@@ -20,9 +18,9 @@ import io.quorlite.etcd.proto.rpc.LeaseRevokeResponse;
 import io.quorlite.etcd.proto.rpc.LeaseStatus;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveResponse;
-import io.quorlite.etcd.proto.rpc.ResponseHeader;
 import io.quorlite.mvcc.Bytes;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** etcd's Lease service. Thread-safe. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
@@ -31,6 +29,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final Datastore store;
     private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
+    private final AtomicInteger renewals = new AtomicInteger();
 
     public LeaseService(Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper) {
         this.store = store;
@@ -62,7 +61,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> client) {
-        return new KeepAliveStream((ServerCallStreamObserver<LeaseKeepAliveResponse>) client);
+        return new KeepAliveStream(
+                (ServerCallStreamObserver<LeaseKeepAliveResponse>) client,
+                authInterceptor.store()::keepLeaseAlive,
+                () -> mapper.header(store.revision()),
+                renewals);
     }
 
     @Override
@@ -100,101 +103,5 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             reply.addLeases(LeaseStatus.newBuilder().setID(id));
         }
         return reply.build();
-    }
-
-    /**
-     * One client's lease keep-alive stream. The next request is read only after the previous response was sent and the
-     * client can accept more, so responses stay in order and little is buffered. This object's monitor guards its
-     * state, because renewals complete on the store's threads.
-     */
-    private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
-        private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
-        private final StoreClient caller = authInterceptor.store();
-        private boolean responsePending;
-        /** Whether the next keep-alive request must be read as soon as the client has read its pending responses. */
-        private boolean requestDue;
-
-        private boolean halfClosed;
-        private boolean ended;
-
-        KeepAliveStream(ServerCallStreamObserver<LeaseKeepAliveResponse> client) {
-            this.client = client;
-            client.disableAutoRequest();
-            client.setOnCancelHandler(this::end);
-            client.setOnReadyHandler(this::ready);
-            client.request(1);
-        }
-
-        @Override
-        public void onNext(LeaseKeepAliveRequest request) {
-            synchronized (this) {
-                responsePending = true;
-            }
-            // Read the header's revision before renewing. A later revision could be one at which the lease was already
-            // revoked, and the response would show the lease as alive at that revision.
-            ResponseHeader header = mapper.header(store.revision());
-            var unused = caller.keepLeaseAlive(request.getID()).whenComplete((ttl, failure) -> {
-                if (failure == null) {
-                    respond(header, request.getID(), ttl);
-                } else {
-                    fail(StatusMapper.of(failure));
-                }
-            });
-        }
-
-        private synchronized void respond(ResponseHeader header, long id, long ttlSeconds) {
-            if (ended) {
-                return;
-            }
-            client.onNext(LeaseKeepAliveResponse.newBuilder()
-                    .setHeader(header)
-                    .setID(id)
-                    .setTTL(ttlSeconds)
-                    .build());
-            responsePending = false;
-            if (halfClosed) {
-                complete();
-            } else if (client.isReady()) {
-                client.request(1);
-            } else {
-                requestDue = true;
-            }
-        }
-
-        private synchronized void ready() {
-            if (requestDue && !ended) {
-                requestDue = false;
-                client.request(1);
-            }
-        }
-
-        private synchronized void fail(Status status) {
-            if (!ended) {
-                ended = true;
-                client.onError(status.asRuntimeException());
-            }
-        }
-
-        @Override
-        public synchronized void onCompleted() {
-            halfClosed = true;
-            if (!responsePending && !ended) {
-                complete();
-            }
-        }
-
-        private void complete() {
-            ended = true;
-            client.onCompleted();
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            end();
-        }
-
-        private synchronized void end() {
-            ended = true;
-        }
     }
 }
