@@ -28,6 +28,7 @@ func main() {
 	endpoints := flag.String("endpoints", "", "the servers' client URLs, separated by commas")
 	pki := flag.String("pki", "", "the directory that contains ca.crt, client.crt and client.key")
 	apiServer := flag.Bool("apiserver", false, "whether the endpoint is a kube-apiserver")
+	shaped := flag.Bool("shapes", false, "whether each phase names a shape of load; no objects are created at the start")
 	data := headlineData
 	flag.IntVar(&data.count, "objects", data.count, "the number of objects")
 	flag.IntVar(&data.bytes, "bytes", data.bytes, "the size of an object")
@@ -39,7 +40,7 @@ func main() {
 		os.Exit(2)
 	}
 	ctx := context.Background()
-	server, err := prepare(ctx, *endpoints, *pki, *apiServer, data)
+	server, err := prepare(ctx, *endpoints, *pki, *apiServer, *shaped, data)
 	if err == nil {
 		err = serve(ctx, server, os.Stdin, os.Stdout)
 	}
@@ -50,7 +51,7 @@ func main() {
 }
 
 // prepare connects to the servers and creates the objects.
-func prepare(ctx context.Context, endpoints, pki string, apiServer bool, data dataSet) (target, error) {
+func prepare(ctx context.Context, endpoints, pki string, apiServer, shaped bool, data dataSet) (target, error) {
 	if err := data.validate(); err != nil {
 		return target{}, err
 	}
@@ -70,12 +71,16 @@ func prepare(ctx context.Context, endpoints, pki string, apiServer bool, data da
 		}}
 		return prepareAPIServer(ctx, client, endpoints, data)
 	}
-	client, err := clientv3.New(clientv3.Config{
+	settings := clientv3.Config{
 		Endpoints:   strings.Split(endpoints, ","),
 		TLS:         config,
 		DialTimeout: time.Minute,
 		Logger:      zap.NewNop(),
-	})
+	}
+	if shaped {
+		return prepareBursts(settings, data.count)
+	}
+	client, err := clientv3.New(settings)
 	if err != nil {
 		return target{}, err
 	}

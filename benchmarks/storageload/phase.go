@@ -30,6 +30,7 @@ type result struct {
 	Seconds   float64 `json:"seconds"`
 	P50Millis float64 `json:"p50Millis"`
 	P99Millis float64 `json:"p99Millis"`
+	MaxMillis float64 `json:"maxMillis"`
 }
 
 // A tally holds the outcomes of one client's requests.
@@ -39,6 +40,9 @@ type tally struct {
 }
 
 func (p phase) run(ctx context.Context, server target) (result, error) {
+	if server.bursts != nil {
+		return server.bursts.run(ctx, p.Request)
+	}
 	send := server.requests[p.Request]
 	if send == nil || p.Clients < 1 || p.Clients > server.objects || p.Seconds <= 0 || p.PerSecond < 0 {
 		return result{}, fmt.Errorf("invalid phase %+v: it needs one of the requests %v, 1 to %d clients,"+
@@ -99,6 +103,7 @@ func summarize(tallies []tally, elapsed time.Duration) result {
 	if total.Operations = len(latencies); total.Operations > 0 {
 		slices.Sort(latencies)
 		total.P50Millis, total.P99Millis = percentileMillis(latencies, 50), percentileMillis(latencies, 99)
+		total.MaxMillis = percentileMillis(latencies, 100)
 	}
 	return total
 }

@@ -172,3 +172,21 @@ func TestSummarizesAllClients(t *testing.T) {
 		t.Errorf("got %+v, expected %+v", got, expected)
 	}
 }
+
+func TestShapesCountMissingKeysAsErrors(t *testing.T) {
+	server, err := prepareBursts(clientv3.Config{Endpoints: startEtcd(t).Endpoints(), Logger: zap.NewNop()}, 500)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.bursts.Close()
+	defer server.bursts.bystander.Close()
+	for _, name := range strings.Fields("fill gets lists keys-only counts newest catch-up snapshot hash delete compact") {
+		measured, err := phase{Request: name}.run(t.Context(), server)
+		if err != nil || measured.Errors != 0 || measured.Operations == 0 {
+			t.Fatalf("%s: %+v, %v", name, measured, err)
+		}
+	}
+	if measured, _ := (phase{Request: "lists"}).run(t.Context(), server); measured.Errors != 9 {
+		t.Fatalf("lists of deleted keys: %+v", measured)
+	}
+}

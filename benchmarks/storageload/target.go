@@ -38,6 +38,8 @@ type target struct {
 	requests map[string]request
 	// settle waits until the watches have received all acknowledged writes. No request may be in flight.
 	settle func() error
+	// bursts replaces the other fields if the phases are shapes.
+	bursts *bursts
 }
 
 // A request reads or writes the object with the given number.

@@ -78,6 +78,7 @@ public final class Headline {
                 measure(
                         usualCluster(kind, program, data),
                         cluster -> meter.memoryAround(cluster, HeadlineStep.SCHEDULE));
+            case SHAPES -> measure(usualCluster(kind, program, data), meter::shapes);
             case MEMORY ->
                 measure(usualCluster(kind, program, data), cluster -> meter.memoryAround(cluster, HeadlineStep.MEMORY));
             case KINE ->

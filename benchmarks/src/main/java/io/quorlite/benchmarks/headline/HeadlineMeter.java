@@ -63,6 +63,30 @@ final class HeadlineMeter {
         }
     }
 
+    void shapes(TlsCluster cluster) throws IOException, InterruptedException {
+        List<ServerUsage> nodes = cluster.usage();
+        try (StorageLoad load = StorageLoad.start(generator, cluster, "-shapes", "-objects=" + LoadShape.KEYS)) {
+            for (LoadShape shape : LoadShape.SCHEDULE) {
+                TimeUnit.SECONDS.sleep(1); // the followers finish the previous shape
+                nodes.forEach(ServerUsage::resetPeak);
+                long cpuBefore = sum(nodes, ServerUsage::cpuMicros);
+                PhaseResult result = load.run(new StorageLoad.Phase(shape.name(), 0, 0, 0));
+                long cpuMicros = sum(nodes, ServerUsage::cpuMicros) - cpuBefore;
+                add(
+                        shape.row(),
+                        Unit.MILLIS,
+                        new Repetition(
+                                result.seconds() * 1e3,
+                                result.p50Millis(),
+                                result.p99Millis(),
+                                cpuMicros / (double) result.operations(),
+                                sum(nodes, ServerUsage::peakBytes) / Repetition.BYTES_PER_MEGABYTE,
+                                result.errors()));
+                add(shape.row() + ": slowest put of a bystander", Unit.MILLIS, Repetition.of(result.maxMillis()));
+            }
+        }
+    }
+
     void scale(EtcdCommandCluster cluster, LargeData data) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         try (StorageLoad load = fill(cluster, data, Math.min(data.keys(), SCALE_WATCHES))) {

@@ -6,6 +6,8 @@ import java.util.Locale;
 public enum HeadlineScenario {
     /** Three nodes, cold and warm. */
     HEADLINE,
+    /** The clusters of {@link #HEADLINE} under bursts and unusual requests. */
+    SHAPES,
     /** One node, compared with kine on SQLite. */
     KINE,
     /** Three nodes behind a real kube-apiserver. */

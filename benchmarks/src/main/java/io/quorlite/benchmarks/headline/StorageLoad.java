@@ -23,7 +23,8 @@ final class StorageLoad implements AutoCloseable {
     record Phase(String request, int clients, double seconds, double perSecond) {}
 
     /** The client's measurements of a phase. Only {@code errors} includes the failed requests. */
-    record PhaseResult(long operations, long errors, double seconds, double p50Millis, double p99Millis) {}
+    record PhaseResult(
+            long operations, long errors, double seconds, double p50Millis, double p99Millis, double maxMillis) {}
 
     private final Process process;
     private final BufferedReader results;

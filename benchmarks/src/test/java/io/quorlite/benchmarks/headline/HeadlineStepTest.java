@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class HeadlineStepTest {
-    private static final PhaseResult RESULT = new PhaseResult(1_000, 3, 10, 1.5, 9);
+    private static final PhaseResult RESULT = new PhaseResult(1_000, 3, 10, 1.5, 9, 20);
 
     @Test
     void reportsThroughputOfClosedLoop() {
