@@ -7,6 +7,7 @@ import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.ClientLimits;
+import io.quorlite.server.internal.flow.ReachedLimits;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.server.internal.grpc.GrpcServer;
 import io.quorlite.server.internal.grpc.ReplicationView;
@@ -103,6 +104,15 @@ public final class EtcdServer implements AutoCloseable {
      */
     public RequestUsage usage() {
         return services.usage();
+    }
+
+    /**
+     * Returns how often clients have met each limit, for Quorlite's own node agent. This method is not API, because it returns an internal type.
+     *
+     * @hidden
+     */
+    public ReachedLimits reachedLimits() {
+        return responseMemory.reached();
     }
 
     /** Returns the resource limits that all clients share. */

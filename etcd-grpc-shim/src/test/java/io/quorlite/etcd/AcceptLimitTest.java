@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.server.ClientLimits;
+import io.quorlite.server.internal.flow.ReachedLimits;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -94,6 +95,36 @@ class AcceptLimitTest {
             }
         } finally {
             for (SocketChannel client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    @Test
+    void tcpUsesAllConnectionsButTheReserveOfTheUnixSocket(@TempDir Path directory) throws Exception {
+        UnixDomainSocketAddress socket = UnixDomainSocketAddress.of(directory.resolve("etcd.sock"));
+        List<Socket> clients = new ArrayList<>();
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory.resolve("data")));
+                EtcdServer server = EtcdServer.start(
+                        store,
+                        EtcdServerConfig.builder()
+                                .listen("127.0.0.1", 0)
+                                .listen(socket)
+                                .clients(new ClientLimits(540, 100, 1 << 20, 1 << 20))
+                                .build())) {
+            for (int i = 0; i < 540 - 256; i++) {
+                assertThat(server.reachedLimits().recent()).isEmpty();
+                clients.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
+                assertThat(version(clients.get(i), ANSWER_MILLIS_MAX)).startsWith("HTTP/1.1 200");
+            }
+
+            assertThat(server.reachedLimits().recent()).containsExactly(ReachedLimits.Limit.CONNECTIONS);
+            try (SocketChannel local = SocketChannel.open(socket)) {
+                local.write(ByteBuffer.wrap(request()));
+                assertThat(local.read(ByteBuffer.allocate(1))).isOne();
+            }
+        } finally {
+            for (Socket client : clients) {
                 client.close();
             }
         }

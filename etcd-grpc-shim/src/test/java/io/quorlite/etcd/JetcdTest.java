@@ -220,12 +220,10 @@ class JetcdTest {
     }
 
     /**
-     * A password change invalidates the token and ends the stream. The client authenticates again and resumes the
-     * watch.
-     */
+     * A password change invalidates the token, but not the existing watches. */
     @Test
     @Full
-    void watchResumesWithNewTokenAfterPasswordChange() throws Exception {
+    void watchContinuesAfterPasswordChange() throws Exception {
         enableUsers();
 
         try (Client alice = login("alice");
@@ -237,7 +235,7 @@ class JetcdTest {
                 assertThat(next(events).getKeyValue().getValue()).isEqualTo(bytes("1"));
 
                 root.getAuthClient()
-                        .userChangePassword(bytes("alice"), bytes("secret"))
+                        .userChangePassword(bytes("alice"), bytes("changed"))
                         .get();
                 root.getKVClient().put(bytes("a/1"), bytes("2")).get();
 

@@ -18,15 +18,18 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
+import io.quorlite.etcd.proto.rpc.PutResponse;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.RangeResponse;
 import io.quorlite.etcd.proto.rpc.RequestOp;
 import io.quorlite.etcd.proto.rpc.TxnRequest;
+import io.quorlite.etcd.proto.rpc.TxnResponse;
 import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
 import io.quorlite.etcd.proto.rpc.WatchGrpc;
 import io.quorlite.etcd.proto.rpc.WatchRequest;
 import io.quorlite.etcd.proto.rpc.WatchResponse;
 import io.quorlite.server.ClientLimits;
+import io.quorlite.server.internal.flow.ReachedLimits;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -35,9 +38,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -148,13 +154,13 @@ class SlowClientsTest {
     }
 
     @Test
-    void responseMemoryLimitRejectsNewRangesAndDisconnectsSlowestClient() throws Exception {
+    void responseMemoryLimitDelaysNewRangesAndDisconnectsSlowestClient() throws Exception {
         ManagedChannel slow = channel();
         List<UnreadList> lists = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             lists.add(new UnreadList(slow));
         }
-        await("some are refused", () -> lists.stream().anyMatch(list -> list.end.isDone()));
+        await("the memory is taken", () -> server.unreadBytes() >= ANSWER_BYTES_MAX - 2L * LIST_BYTES);
         assertThat(server.unreadBytes()).isLessThanOrEqualTo(ANSWER_BYTES_MAX + LIST_BYTES);
         put("x"); // other clients can still write and read
         assertThat(other.range(RangeRequest.newBuilder()
@@ -170,16 +176,61 @@ class SlowClientsTest {
         for (UnreadList list : lists) {
             ends.add(list.read());
         }
-        assertThat(ends).allMatch(end -> !end.isOk());
-        assertThat(ends)
-                .filteredOn(end -> end.getCode() == Status.Code.RESOURCE_EXHAUSTED)
-                .isNotEmpty()
-                .allMatch(end -> REFUSAL.equals(end.getDescription()));
+
         assertThat(ends)
                 .filteredOn(end -> end.getCode() != Status.Code.RESOURCE_EXHAUSTED)
                 .isNotEmpty()
                 .allMatch(end -> end.getCode() == Status.Code.UNAVAILABLE
                         && String.valueOf(end.getDescription()).contains(FAREWELL));
+    }
+
+    @Test
+    void servesMoreListsAtOnceThanFitInMemory() throws Exception {
+        KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(channel());
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestRange(all()))
+                .build();
+        List<Future<RangeResponse>> lists = new ArrayList<>();
+        List<Future<TxnResponse>> transactions = new ArrayList<>();
+        for (int i = 0; i < 15; i++) {
+            lists.add(kv.range(all()));
+            transactions.add(kv.txn(txn));
+        }
+
+        for (int i = 0; i < lists.size(); i++) {
+            assertThat(lists.get(i).get().getKvsCount()).isEqualTo(KEYS);
+            assertThat(transactions
+                            .get(i)
+                            .get()
+                            .getResponses(0)
+                            .getResponseRange()
+                            .getKvsCount())
+                    .isEqualTo(KEYS);
+        }
+        await("all memory is free", () -> server.unreadBytes() == 0);
+    }
+
+    /** The burst is larger than the store's queue of writes. Cancelled calls must leave the pacer's queue too. */
+    @Test
+    void servesABurstOfLargeWrites() throws Exception {
+        KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(channel());
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("large"))
+                .setValue(ByteString.copyFrom(new byte[1 << 20]))
+                .build();
+        List<Future<PutResponse>> puts = new ArrayList<>();
+        for (int i = 0; i < 120; i++) {
+            puts.add(kv.put(put));
+        }
+        for (int i = 0; i < 10; i++) {
+            puts.remove(10 * i).cancel(true);
+        }
+
+        Set<Long> revisions = new HashSet<>();
+        for (Future<PutResponse> each : puts) {
+            revisions.add(each.get().getHeader().getRevision());
+        }
+        assertThat(revisions).hasSameSizeAs(puts);
     }
 
     /**
@@ -254,6 +305,7 @@ class SlowClientsTest {
         assertThatThrownBy(() -> other.txn(txn.build()))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessage("RESOURCE_EXHAUSTED: " + REFUSAL);
+        assertThat(server.reachedLimits().recent()).containsExactly(ReachedLimits.Limit.RESPONSE_MEMORY);
         assertThat(other.range(all()).getKvsCount()).isEqualTo(KEYS);
         await("all answers were taken", () -> server.unreadBytes() == 0);
     }
@@ -367,6 +419,7 @@ class SlowClientsTest {
         Status refused = new SlowWatch(channel, 0).end.get(30, TimeUnit.SECONDS);
         assertThat(refused.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(refused.getDescription()).startsWith("etcdserver: too many requests: the limit of 30 open streams");
+        assertThat(server.reachedLimits().recent()).containsExactly(ReachedLimits.Limit.STREAMS);
 
         watches.get(0).requests.cancel("enough", null);
         await("there is room for another", () -> {

@@ -22,8 +22,6 @@ public record WatchLimits(
         int catchUpWatchersMax,
         int catchUpRoundsMax,
         long previousBytesMax) {
-    /** The default limit on watches per node; a small heap lowers it. */
-    private static final int WATCHES_PER_NODE_MAX = 100_000;
 
     /** An upper estimate of the heap used by one watch, including its key and its index entries. */
     private static final int WATCH_BYTES = 1 << 10;
@@ -38,8 +36,8 @@ public record WatchLimits(
      * values of one revision may use another eighth.
      */
     static WatchLimits ofHeap(long heapBytes) {
-        long watches = Math.min(WATCHES_PER_NODE_MAX, Math.max(1, heapBytes / 8 / WATCH_BYTES));
-        return new WatchLimits(10_000, (int) watches, 1_000, 2L << 20, 512, 2, Math.max(1, heapBytes / 8));
+        long watches = Math.min(Integer.MAX_VALUE, Math.max(1, heapBytes / 8 / WATCH_BYTES));
+        return new WatchLimits((int) watches, (int) watches, 1_000, 2L << 20, 512, 2, Math.max(1, heapBytes / 8));
     }
 
     public WatchLimits {

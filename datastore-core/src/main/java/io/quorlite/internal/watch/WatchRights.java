@@ -21,8 +21,13 @@ public interface WatchRights {
         }
     };
 
-    /** Returns the error with which a watch on these keys is rejected or ended, or null if the watch is allowed. */
+    /** Returns the error with which a watch on these keys is rejected, or null if the watch is allowed. */
     @Nullable RuntimeException refusal(KeyRange keys);
+
+    /** Returns the error with which an existing watch on these keys is ended, or null if the watch may continue. */
+    default @Nullable RuntimeException revocation(KeyRange keys) {
+        return refusal(keys);
+    }
 
     /**
      * Returns the error with which the whole stream must end, or null if it may continue. The client must then

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * revision. A lagging watch has been sent all its events below its next revision, which is at most {@link #revision}.
  */
 final class WatchTable {
+    /** The bytes of previous versions that the apply thread loads for one revision. A watch that needs more reads that revision from the history, so that writes do not wait. */
+    private static final long LIVE_PREVIOUS_BYTES_MAX = 16L << 20;
+
     private final WatchLimits limits;
     private final LongSupplier compactRevision;
     private final Set<HubStream> streams = new LinkedHashSet<>();
@@ -70,22 +73,23 @@ final class WatchTable {
     void publish(long mainRevision, List<KeyEvent> events, PreviousVersions previous) {
         requireNext(mainRevision, events);
         startDue(mainRevision);
-        LimitedPrevious limited = new LimitedPrevious(previous, limits.previousBytesMax());
+        LimitedPrevious limited =
+                new LimitedPrevious(previous, Math.min(limits.previousBytesMax(), LIVE_PREVIOUS_BYTES_MAX));
         Map<WatcherGroup, List<WatchEvent>> matches = EventMatcher.match(live, events, limited);
-        List<Watcher> incomplete = new ArrayList<>(0);
+
         List<Watcher> slow = new ArrayList<>();
         matches.forEach((group, matched) -> {
             List<WatchEvent> shared = Collections.unmodifiableList(matched);
             for (Watcher watcher : group.members()) {
-                if (limited.isExceeded() && LimitedPrevious.isIncomplete(watcher, shared, mainRevision)) {
-                    incomplete.add(watcher);
-                } else if (!send(watcher, mainRevision, shared)) {
+                boolean incomplete =
+                        limited.isExceeded() && LimitedPrevious.isIncomplete(watcher, shared, mainRevision);
+                if (incomplete || !send(watcher, mainRevision, shared)) {
                     slow.add(watcher);
                 }
             }
         });
         revision = mainRevision;
-        incomplete.forEach(watcher -> endCompacted(watcher, mainRevision + 1));
+
         for (Watcher watcher : slow) {
             fallBehind(watcher, mainRevision);
             fellBehind++;
@@ -228,7 +232,7 @@ final class WatchTable {
                 continue;
             }
             for (Watcher watcher : stream.watchers()) {
-                RuntimeException denied = stream.rights().refusal(watcher.request.keys());
+                RuntimeException denied = stream.rights().revocation(watcher.request.keys());
                 if (denied != null) {
                     end(watcher);
                     stream.deny(watcher.id, denied, revision);

@@ -155,7 +155,7 @@ final class Node implements AutoCloseable {
             frontEnd.serveDefragmentation(defragmentation::defragmentLocally);
         }
         EtcdServer server = register(components, ClientPorts.start(local, settings, folder, security, frontEnd));
-        status.serving();
+        status.serving(server.reachedLimits());
         UsageSettings.of(configuration).applyTo(server.usage());
         Admissions admissions = security == null ? null : security.admissions(store);
         TraceSettings.of(configuration)

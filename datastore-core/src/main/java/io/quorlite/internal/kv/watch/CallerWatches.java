@@ -18,22 +18,32 @@ import org.jspecify.annotations.Nullable;
 public record CallerWatches(Caller caller, Supplier<AuthState> auth) implements WatchRights {
     @Override
     public @Nullable RuntimeException refusal(KeyRange keys) {
-        return refusal(rights -> rights.requireRead(keys));
+        return refusal(caller, rights -> rights.requireRead(keys));
+    }
+
+    @Override
+    public @Nullable RuntimeException revocation(KeyRange keys) {
+        return refusal(established(), rights -> rights.requireRead(keys));
+    }
+
+    /** Returns the caller with a login that never expires. As in etcd, existing watches outlive a password change. */
+    private Caller established() {
+        return caller instanceof Caller.User user ? new Caller.User(user.name(), Long.MAX_VALUE) : caller;
     }
 
     /**
      * Returns the error that closes the whole stream, or null if the caller is still authenticated. A client that
-     * connected before authentication was enabled, or whose password changed, can then authenticate and resume its
+     * connected before authentication was enabled can then authenticate and resume its
      * watches.
      */
     @Override
     public @Nullable RuntimeException end() {
-        return refusal(Rights::requireUser);
+        return refusal(established(), Rights::requireUser);
     }
 
-    private @Nullable RuntimeException refusal(Consumer<Rights> authorize) {
+    private @Nullable RuntimeException refusal(Caller checked, Consumer<Rights> authorize) {
         try {
-            authorize.accept(auth.get().rights(caller));
+            authorize.accept(auth.get().rights(checked));
             return null;
         } catch (AuthException denied) {
             return denied;

@@ -103,7 +103,7 @@ public final class RangeEncoder implements RangeSink<EncodedReply> {
     }
 
     /** Returns the number of bytes encoded so far, excluding the response header. */
-    long sizeBytes() {
+    public long sizeBytes() {
         return filled + at;
     }
 
@@ -174,6 +174,7 @@ public final class RangeEncoder implements RangeSink<EncodedReply> {
      */
     private void next(int bytesMin) {
         filled += chunk.length;
+        at = 0;
         int size = Math.max(
                 bytesMin,
                 chunks.isEmpty()
@@ -181,6 +182,5 @@ public final class RangeEncoder implements RangeSink<EncodedReply> {
                         : (int) Math.max(CHUNK_BYTES_MIN, Math.min(filled, ResponseChunkPool.CHUNK_BYTES)));
         chunk = size == ResponseChunkPool.CHUNK_BYTES ? chunkPool.take() : new byte[size];
         chunks.add(chunk);
-        at = 0;
     }
 }

@@ -68,6 +68,11 @@ public final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> 
         last = row.key();
     }
 
+    /** Returns the number of bytes encoded so far. */
+    public long sizeBytes() {
+        return rows.sizeBytes();
+    }
+
     @Override
     public boolean isFull() {
         return chunked && rows.sizeBytes() >= PART_BYTES;

@@ -8,8 +8,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.StoreClient;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
+import io.quorlite.etcd.internal.codec.RangeEncoder;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.internal.metrics.RequestMetrics;
 import io.quorlite.etcd.internal.usage.UsageCall;
@@ -26,13 +29,17 @@ import io.quorlite.etcd.proto.rpc.TxnResponse;
 import io.quorlite.internal.support.RequestPhases;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
-import io.quorlite.mvcc.TxnResult;
 import io.quorlite.server.internal.flow.EncodedReply;
 import io.quorlite.server.internal.flow.EncodedReplyMarshaller;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import io.quorlite.server.internal.flow.WaitingReads;
+import io.quorlite.server.internal.grpc.UnaryReplies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** etcd's KV service. As in etcd, a request's structure is validated before its size. Thread-safe. */
 public final class KvService extends KVGrpc.KVImplBase {
@@ -41,6 +48,8 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final RequestLimits limits;
     private final ResponseMemoryLimiter responseMemory;
     private final RequestMetrics metrics;
+    private final WaitingReads waiting;
+    private final UnaryReplies replies;
 
     public KvService(
             AuthInterceptor authInterceptor,
@@ -53,6 +62,11 @@ public final class KvService extends KVGrpc.KVImplBase {
         this.limits = limits;
         this.responseMemory = responseMemory;
         this.metrics = metrics;
+        this.waiting = new WaitingReads(responseMemory, WaitingReads.TIMEOUT);
+        this.replies = new UnaryReplies(failure -> {
+            responseMemory.reached().addFailure(failure);
+            return StatusMapper.of(failure);
+        });
     }
 
     /**
@@ -101,6 +115,8 @@ public final class KvService extends KVGrpc.KVImplBase {
         new RangeStreamCall(
                         (ServerCallStreamObserver<EncodedReply>) client,
                         authInterceptor.store(),
+                        waiting,
+                        replies,
                         // Each message continues after the last key of the previous one, which works only in ascending
                         // key order. A range in any other order is sent as a single message.
                         progress -> mapper.rangeEncoder(progress, range.isNaturalOrder()),
@@ -110,20 +126,52 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private void rangeEncoded(RangeRequest request, StreamObserver<EncodedReply> client) {
-        StatusMapper.REPLIES.send(
-                client,
-                () -> authInterceptor
-                        .store()
-                        .range(
-                                UsageCall.describe(ProtoMapper.range(request)),
-                                ProtoMapper.level(request.getSerializable()),
-                                mapper::rangeEncoder),
-                reply -> reply);
+        replies.send(client, () -> waiting.run(new RangeRead(request, client)), reply -> reply);
+    }
+
+    /** A read on behalf of the current call's user. Must be created on the thread that received the request. */
+    private abstract class ClientRead<T> implements WaitingReads.Read<T> {
+        final StoreClient store = authInterceptor.store();
+        private final ServerCallStreamObserver<T> client;
+
+        ClientRead(StreamObserver<T> client) {
+            this.client = (ServerCallStreamObserver<T>) client;
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return client.isCancelled();
+        }
+    }
+
+    private final class RangeRead extends ClientRead<EncodedReply> {
+        private final Op.Range range;
+        private final ReadLevel level;
+        private @Nullable RangeEncoder encoder;
+
+        RangeRead(RangeRequest request, StreamObserver<EncodedReply> client) {
+            super(client);
+            this.range = UsageCall.describe(ProtoMapper.range(request));
+            this.level = ProtoMapper.level(request.getSerializable());
+        }
+
+        @Override
+        public CompletableFuture<EncodedReply> attempt() {
+            return store.range(range, level, () -> {
+                encoder = mapper.rangeEncoder();
+                return encoder;
+            });
+        }
+
+        @Override
+        public long reachedBytes() {
+            return encoder == null ? 0 : encoder.sizeBytes();
+        }
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> client) {
-        StatusMapper.REPLIES.send(
+        replies.send(
                 client,
                 () -> {
                     Op.Put put = UsageCall.describe(ProtoMapper.put(request));
@@ -135,7 +183,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> client) {
-        StatusMapper.REPLIES.send(
+        replies.send(
                 client,
                 () -> {
                     Op.DeleteRange delete = UsageCall.describe(ProtoMapper.deleteRange(request));
@@ -147,39 +195,74 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
+        if (ProtoMapper.isReadOnly(request)) {
+            replies.send(
+                    client,
+                    () -> {
+                        TxnRead read = new TxnRead(request, client);
+                        return metrics.timeTxn(true, () -> waiting.run(read));
+                    },
+                    reply -> reply);
+            return;
+        }
         RequestPhases call = RequestPhases.current();
-        StatusMapper.REPLIES.send(
+        replies.send(
                 client,
                 () -> {
-                    Txn txn = ProtoMapper.txn(request);
-                    UsageCall.describe(new Op.Nested(txn));
+                    Txn txn = described(request);
                     if (!txn.isReadOnly()) {
                         limits.checkWrite(request);
                     }
                     return metrics.timeTxn(
                             txn.isReadOnly(), () -> authInterceptor.store().txn(txn, ProtoMapper.txnLevel(request)));
                 },
-                ProtoMapper.isReadOnly(request)
-                        ? this::replyToRead
-                        : result -> {
-                            UsageCall.describe(call, result);
-                            return mapper.reply(result);
-                        });
+                result -> {
+                    UsageCall.describe(call, result);
+                    return mapper.reply(result);
+                });
     }
 
-    /**
-     * Builds the response to a read-only transaction. Like a Range response, it is rejected if it does not fit into the
-     * memory limit for responses that clients have not read yet.
-     */
-    private TxnResponse replyToRead(TxnResult result) {
-        TxnResponse reply = mapper.reply(result);
-        responseMemory.requireCapacity(reply.getSerializedSize());
-        return reply;
+    private static Txn described(TxnRequest request) {
+        Txn txn = ProtoMapper.txn(request);
+        UsageCall.describe(new Op.Nested(txn));
+        return txn;
+    }
+
+    /** A read-only transaction. Its response is checked against the memory limit and sent in the same event loop task. */
+    private final class TxnRead extends ClientRead<TxnResponse> {
+        private final Executor loop = UnaryReplies.loop();
+        private final Txn txn;
+        private final ReadLevel level;
+        private long bytes;
+
+        TxnRead(TxnRequest request, StreamObserver<TxnResponse> client) {
+            super(client);
+            this.txn = described(request);
+            this.level = ProtoMapper.txnLevel(request);
+        }
+
+        @Override
+        public CompletableFuture<TxnResponse> attempt() {
+            return store.txn(txn, level)
+                    .thenApplyAsync(
+                            result -> {
+                                TxnResponse reply = mapper.reply(result);
+                                bytes = reply.getSerializedSize();
+                                responseMemory.requireCapacity(bytes);
+                                return reply;
+                            },
+                            loop);
+        }
+
+        @Override
+        public long reachedBytes() {
+            return bytes;
+        }
     }
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
-        StatusMapper.REPLIES.send(
+        replies.send(
                 client,
                 () -> authInterceptor.store().compact(request.getRevision(), request.getPhysical()),
                 revision -> CompactionResponse.newBuilder()

@@ -6,11 +6,13 @@ import io.quorlite.datastore.StoreClient;
 import io.quorlite.etcd.internal.codec.RangePartEncoder;
 import io.quorlite.etcd.internal.codec.RangePartEncoder.Part;
 import io.quorlite.etcd.internal.codec.RangePartEncoder.Progress;
-import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.server.internal.flow.EncodedReply;
+import io.quorlite.server.internal.flow.WaitingReads;
+import io.quorlite.server.internal.grpc.UnaryReplies;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * next message is read from the store only when the client can accept it. The call therefore buffers one message at a
  * time, and holds no thread or database connection while it waits.
  */
-final class RangeStreamCall {
+final class RangeStreamCall implements WaitingReads.Read<Part> {
     private final ServerCallStreamObserver<EncodedReply> client;
     private final StoreClient store;
+    private final WaitingReads reads;
+    private final UnaryReplies replies;
     private final Function<Progress, RangePartEncoder> encoders;
     /** Whether the read of the next part of the range is waiting for the gRPC stream to accept another message. */
     private final AtomicBoolean waiting = new AtomicBoolean();
@@ -31,15 +35,20 @@ final class RangeStreamCall {
     private Op.Range next;
     private ReadLevel level;
     private Progress progress;
+    private @Nullable RangePartEncoder encoder;
 
     RangeStreamCall(
             ServerCallStreamObserver<EncodedReply> client,
             StoreClient store,
+            WaitingReads reads,
+            UnaryReplies replies,
             Function<Progress, RangePartEncoder> encoders,
             Op.Range range,
             ReadLevel level) {
         this.client = client;
         this.store = store;
+        this.reads = reads;
+        this.replies = replies;
         this.encoders = encoders;
         this.next = range;
         this.level = level;
@@ -60,7 +69,25 @@ final class RangeStreamCall {
     }
 
     private void read() {
-        var unused = store.range(next, level, () -> encoders.apply(progress)).whenComplete(this::send);
+        var unused = reads.run(this).whenComplete(this::send);
+    }
+
+    @Override
+    public CompletableFuture<Part> attempt() {
+        return store.range(next, level, () -> {
+            encoder = encoders.apply(progress);
+            return encoder;
+        });
+    }
+
+    @Override
+    public long reachedBytes() {
+        return encoder == null ? 0 : encoder.sizeBytes();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return client.isCancelled();
     }
 
     private void send(@Nullable Part part, @Nullable Throwable failure) {
@@ -68,7 +95,7 @@ final class RangeStreamCall {
             if (part != null) {
                 part.reply().written();
             } else if (failure != null) {
-                StatusMapper.REPLIES.fail(client, failure);
+                replies.fail(client, failure);
             }
             return;
         }

@@ -13,7 +13,9 @@ import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
 import io.quorlite.etcd.proto.rpc.WatchRequest;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.RequestPhases;
+import io.quorlite.server.internal.flow.ClientConnection;
 import io.quorlite.server.internal.flow.EncodedReply;
+import io.quorlite.server.internal.flow.ReachedLimits;
 import io.quorlite.watch.WatchMessage;
 import io.quorlite.watch.WatchSink;
 import io.quorlite.watch.WatchStream;
@@ -37,6 +39,8 @@ import org.slf4j.Logger;
  */
 final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink {
     private static final Logger LOG = Loggers.getLogger(WatchCall.class);
+    private static final Metadata.Key<String> USER_AGENT =
+            Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ServerCall<WatchRequest, EncodedReply> call;
     private final Executor loop;
@@ -47,6 +51,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private final Consumer<WatchCall> onEnd;
     private final Runnable auditDenial = AuthInterceptor.denialOfCurrentCall();
     private final AtomicBoolean ended = new AtomicBoolean();
+
+    /** Whether the client is etcd's Go client, which drops the reason if the server cancels a watch. */
+    private boolean goClient;
+
     private volatile boolean requestDue;
     private volatile RequestPhases usage = RequestPhases.NONE;
     /**
@@ -84,7 +92,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
      * Opens the store's watch stream, and asks gRPC for the client's first request. Must be called once, on the
      * connection's event loop.
      */
-    void start() {
+    void start(Metadata headers) {
+        goClient = String.valueOf(headers.get(USER_AGENT)).contains("grpc-go/");
         call.sendHeaders(new Metadata());
         WatchStream opened = store.apply(this);
         watches = opened;
@@ -194,6 +203,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         if (message instanceof WatchMessage.Events events) {
             memory.hold(events, frames);
             UsageCall.countEvents(usage, events.events(), frames);
+        } else if (message instanceof WatchMessage.Rejected rejected
+                && rejected.reason() == WatchMessage.Reason.TOO_MANY_WATCHES) {
+            ClientConnection.reached(call, ReachedLimits.Limit.WATCHES);
         }
         queue.offer(frames);
     }
@@ -201,6 +213,12 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     @Override
     public void denied(long watchId, RuntimeException reason, long revision) {
         auditDenial.run();
+        if (goClient && watchId != WatchMessage.NO_WATCH) {
+            // The client resumes its watches on a new stream, and reports the reason when this watch is rejected there.
+            queue.close();
+            loop.execute(() -> fail(reason));
+            return;
+        }
         synchronized (fragmented) {
             if (watchId == WatchMessage.NO_WATCH) {
                 pendingCreates.poll();

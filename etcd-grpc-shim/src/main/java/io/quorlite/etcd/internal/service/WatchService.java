@@ -74,7 +74,7 @@ public final class WatchService implements BindableService {
         WatchCall watch =
                 new WatchCall(call, ClientConnection.loopOf(call), encoder, queueBytesMax, memory, store, open::remove);
         open.add(watch);
-        watch.start();
+        watch.start(headers);
         return watch;
     }
 

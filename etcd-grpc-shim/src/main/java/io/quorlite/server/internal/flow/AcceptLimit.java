@@ -5,10 +5,10 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.quorlite.internal.support.Loggers;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 
 /**
@@ -21,10 +21,26 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = Loggers.getLogger(AcceptLimit.class);
 
     private final String clients;
-    private final int max;
-    private final AtomicInteger open = new AtomicInteger();
-    private final AtomicBoolean warned = new AtomicBoolean();
-    private final Set<Channel> paused = ConcurrentHashMap.newKeySet();
+    private final int reserved;
+    private final Pool pool;
+
+    // guarded by pool
+    private int open;
+    private boolean warned;
+    private final Set<Channel> paused = new HashSet<>();
+
+    /** The connections that several limits may use beyond their reserved ones. */
+    public static final class Pool {
+        private final List<AcceptLimit> limits = new CopyOnWriteArrayList<>();
+        private final Runnable onReached;
+        private int free; // guarded by this; each listening channel may take one connection too many before it pauses
+
+        /** @param onReached called whenever a listening channel stops accepting */
+        public Pool(int size, Runnable onReached) {
+            this.free = size;
+            this.onReached = onReached;
+        }
+    }
 
     /**
      * Creates a limit of {@code max} open connections.
@@ -32,49 +48,69 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
      * @param clients names the kind of client in the warning that is logged at the limit, such as "local clients"
      */
     public AcceptLimit(String clients, int max) {
+        this(clients, max, new Pool(0, () -> {}));
+    }
+
+    /** Creates a limit of {@code reserved} open connections, plus those that are free in {@code pool}. */
+    public AcceptLimit(String clients, int reserved, Pool pool) {
         this.clients = clients;
-        this.max = max;
+        this.reserved = reserved;
+        this.pool = pool;
+        pool.limits.add(this);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         Channel accepted = (Channel) message;
-        if (open.incrementAndGet() >= max) {
-            pause(ctx.channel());
+        synchronized (pool) {
+            if (++open > reserved) {
+                pool.free--;
+            }
+            if (isFull()) {
+                pause(ctx.channel());
+            }
         }
         var unused = accepted.closeFuture().addListener(closed -> ended());
         ctx.fireChannelRead(message);
     }
 
+    private boolean isFull() {
+        return open >= reserved && pool.free <= 0;
+    }
+
     private void pause(Channel listening) {
-        if (warned.compareAndSet(false, true)) {
+        if (!warned) {
+            warned = true;
             LOG.warn(
                     "connection limit reached: {} {} are connected; new connections wait until others close",
-                    max,
+                    open,
                     clients);
         }
+        pool.onReached.run();
         listening.config().setAutoRead(false);
         paused.add(listening);
-        if (open.get() < max) {
-            resume(); // a connection closed just before the pause was recorded, and so did not resume accepting
-        }
     }
 
     private void ended() {
-        if (open.decrementAndGet() < max && !paused.isEmpty()) {
-            resume();
+        synchronized (pool) {
+            if (open-- > reserved) {
+                pool.free++;
+            }
+            pool.limits.forEach(AcceptLimit::resume);
         }
     }
 
     private void resume() {
-        for (Channel listening : paused) {
-            if (paused.remove(listening)) {
-                listening.config().setAutoRead(true);
-            }
+        if (!isFull() && !paused.isEmpty()) {
+            List<Channel> listening = List.copyOf(paused);
+            paused.clear();
+            listening.forEach(channel -> channel.config().setAutoRead(true));
         }
     }
 
     public int open() {
-        return open.get();
+        synchronized (pool) {
+            return open;
+        }
     }
 }

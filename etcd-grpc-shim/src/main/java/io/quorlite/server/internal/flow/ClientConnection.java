@@ -82,6 +82,14 @@ public final class ClientConnection {
         return connection == null ? Runnable::run : connection.channel.eventLoop();
     }
 
+    /** Records that {@code call} has met one of the server's limits. */
+    public static void reached(ServerCall<?, ?> call, ReachedLimits.Limit limit) {
+        ClientConnection connection = call.getAttributes().get(KEY);
+        if (connection != null) {
+            connection.responseMemory.reached().add(limit);
+        }
+    }
+
     /**
      * Returns a counter of unread response bytes for a new call. Must be called on the event loop when the call starts,
      * because the call is assumed to belong to the client's most recently created HTTP/2 stream.

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Limits the total memory of responses that clients have not read yet and of range responses that are being encoded, so
- * that enough remains for the store and its peer connections. Above the limit, new range requests are rejected, and
+ * that enough remains for the store and its peer connections. Above the limit, new range requests {@linkplain WaitingReads wait}, and
  * clients that have stopped reading are disconnected, those with the most unread data first. Responses to other
  * requests are counted but never rejected, because they report operations that have already taken effect. Thread-safe.
  */
@@ -42,8 +42,27 @@ public final class ResponseMemoryLimiter {
      */
     private volatile boolean rejected;
 
+    /** The free memory that the first waiting read needs, or 0. */
+    private volatile long awaitedBytes;
+
+    private final ReachedLimits reached = new ReachedLimits(System::nanoTime);
+
     public ResponseMemoryLimiter(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    /** Returns the counters of this limit and of the server's other limits. */
+    public ReachedLimits reached() {
+        return reached;
+    }
+
+    long bytesMax() {
+        return bytesMax;
+    }
+
+    /** Has stalled clients disconnected until {@code freeBytes} are free; 0 withdraws the demand. */
+    void demand(long freeBytes) {
+        awaitedBytes = freeBytes;
     }
 
     void add(ClientConnection connection) {
@@ -112,11 +131,12 @@ public final class ResponseMemoryLimiter {
                 .map(connection -> new Stalled(connection, connection.unreadBytes()))
                 .sorted(Comparator.comparingLong(Stalled::bytes).reversed())
                 .toList();
-        long excess = bytes.sum() - bytesMax + bytesMax / FREED_DIVISOR;
+        long awaited = awaitedBytes;
+        long excess = bytes.sum() - bytesMax + Math.max(awaited, bytesMax / FREED_DIVISOR);
         if (excess <= 0) {
             rejected = false;
         }
-        if (!rejected && excess <= bytesMax / FREED_DIVISOR) {
+        if (!rejected && awaited == 0 && excess <= bytesMax / FREED_DIVISOR) {
             return;
         }
         for (Stalled client : stalled) {

@@ -70,6 +70,7 @@ public final class ResponseMeter {
         }
         if (streams.incrementAndGet() > streamsMax) {
             streams.decrementAndGet();
+            ClientConnection.reached(call, ReachedLimits.Limit.STREAMS);
             call.close(
                     errors.overloaded("the limit of " + streamsMax
                             + " open streams, which depends on this member's memory, is reached"),

@@ -26,11 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionSecurity {
     private static final long RECHECK_SECONDS = 3;
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-    /**
-     * The ALPN protocols, in order of preference. gRPC clients offer only h2. A client that offers both, such as curl,
-     * wants an HTTP endpoint like {@code /health}, and those are served only over HTTP/1.1.
-     */
-    private static final String[] APPLICATION_PROTOCOLS = {"http/1.1", "h2"};
 
     private final Supplier<SSLEngine> engines;
     private final Check check;
@@ -91,10 +86,11 @@ public final class ConnectionSecurity {
         return new ConnectionSecurity(engines, check, restricted);
     }
 
-    SslHandler newHandler() {
+    /** @param grpc whether the listener serves gRPC. It then prefers HTTP/2, which a proxy needs for gRPC calls */
+    SslHandler newHandler(boolean grpc) {
         SSLEngine engine = engines.get();
         SSLParameters parameters = engine.getSSLParameters();
-        parameters.setApplicationProtocols(APPLICATION_PROTOCOLS);
+        parameters.setApplicationProtocols(grpc ? new String[] {"h2", "http/1.1"} : new String[] {"http/1.1", "h2"});
         engine.setSSLParameters(parameters);
         return new SslHandler(engine);
     }

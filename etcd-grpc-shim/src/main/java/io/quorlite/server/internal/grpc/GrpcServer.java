@@ -10,6 +10,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.internal.flow.AcceptLimit;
 import io.quorlite.server.internal.flow.ErrorStatuses;
+import io.quorlite.server.internal.flow.ReachedLimits;
+import io.quorlite.server.internal.flow.RequestPacer;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.server.internal.flow.ResponseMeter;
 import io.quorlite.server.internal.http.CorsPolicy;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -38,7 +41,9 @@ public final class GrpcServer {
     /** The connection limit of the listeners that serve only health checks and metrics. */
     private static final int PROBE_CONNECTIONS_MAX = 64;
 
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
+    /** Enough connections for a Kubernetes API server, which opens one per resource type. */
+    private static final int RESERVED_CONNECTIONS_MAX = 256;
+
     private static final long STOP_GRACE_SECONDS = 2;
 
     /** The interval of the check for clients that have stopped reading their responses. */
@@ -54,6 +59,8 @@ public final class GrpcServer {
     private final ResponseMeter meter;
     private final MetadataLimit metadata = new MetadataLimit();
     private final AcceptLimit connections;
+    private final Semaphore httpStreams;
+    private final RequestPacer.Budget largeRequests = new RequestPacer.Budget();
     private final ServerEventLoops loops;
     private final DedicatedLoops dedicated;
     private final List<Server> servers = new ArrayList<>();
@@ -79,19 +86,22 @@ public final class GrpcServer {
                 loops.workers());
         families.forEach(this::add);
         this.http = http(HttpPaths.of(families), new HttpMethods(families, services));
-        // TCP, Unix sockets, SQL and probes have separate quotas, so that local tools and health checks can connect
-        // when
-        // remote clients have exhausted theirs. Unix sockets get the same limit as TCP, because a local Kubernetes API
-        // server opens one connection per resource type.
-        long kinds = config.listeners().stream()
+        // TCP and Unix sockets each have a reserve, so that local tools can connect when remote clients have used up
+        // the rest. Anyone can connect to the SQL and probe listeners, so those have fixed shares.
+        int kinds = (int) config.listeners().stream()
                 .map(listener -> List.of(listener.isTcp(), listener.servesOnlySql()))
                 .distinct()
                 .count();
-        int connectionsMax = Math.max(1, config.clients().connectionsMax() / (int) kinds);
-        this.connections = new AcceptLimit("clients", connectionsMax);
-        AcceptLimit local = new AcceptLimit("local clients", connectionsMax);
-        AcceptLimit sql = new AcceptLimit("SQL clients", connectionsMax);
+        int share = Math.max(1, config.clients().connectionsMax() / kinds);
+        int reserved = Math.min(share, RESERVED_CONNECTIONS_MAX);
+        int sharing = kinds - (config.listeners().stream().anyMatch(ClientListener::servesOnlySql) ? 1 : 0);
+        Runnable reached = () -> responseMemory.reached().add(ReachedLimits.Limit.CONNECTIONS);
+        AcceptLimit.Pool pool = new AcceptLimit.Pool(sharing * (share - reserved), reached);
+        this.connections = new AcceptLimit("clients", reserved, pool);
+        AcceptLimit local = new AcceptLimit("local clients", reserved, pool);
+        AcceptLimit sql = new AcceptLimit("SQL clients", share, new AcceptLimit.Pool(0, reached));
         AcceptLimit probes = new AcceptLimit("monitoring clients", PROBE_CONNECTIONS_MAX);
+        this.httpStreams = new Semaphore(config.clients().connectionsMax());
         // Sort the listeners so that the server's first address is a general-purpose TCP address, if there is one.
         config.listeners().stream()
                 .sorted(Comparator.comparing(ClientListener::servesOnlyProbes)
@@ -223,7 +233,8 @@ public final class GrpcServer {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
 
         KeepAlive keepAlive = config.keepAlive();
-        builder.protocolNegotiator(new PrefaceNegotiator(http(listener), listener, dedicated))
+        builder.protocolNegotiator(
+                        new PrefaceNegotiator(http(listener), listener, dedicated, httpStreams, largeRequests))
                 .channelFactory(() -> loops.listening(address, accepted))
                 .bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())
@@ -239,7 +250,7 @@ public final class GrpcServer {
                 .maxInboundMessageSize(config.messageBytesMax())
                 .maxInboundMetadataSize(MetadataLimit.READ_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(config.concurrentStreamsMax())
-                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .flowControlWindow(RequestPacer.INITIAL_WINDOW_BYTES)
                 .addStreamTracerFactory(calls)
                 .intercept(metadata);
         if (listener.isTcp()) {

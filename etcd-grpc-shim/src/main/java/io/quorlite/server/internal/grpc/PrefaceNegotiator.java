@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -20,18 +21,20 @@ import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
 import io.quorlite.server.internal.flow.ConnectionTimeout;
 import io.quorlite.server.internal.flow.MetadataMemoryHandler;
+import io.quorlite.server.internal.flow.RequestPacer;
 import io.quorlite.server.internal.flow.ResponseProgressHandler;
 import io.quorlite.server.internal.grpc.ClientListener.Protocol;
+import io.quorlite.server.internal.http.Http2Router;
 import io.quorlite.server.internal.http.HttpBodyAggregator;
 import io.quorlite.server.internal.http.HttpServerContext;
 import io.quorlite.server.internal.loop.DedicatedLoops;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves gRPC and HTTP/1.1 on one port, as etcd does. A connection that starts with the HTTP/2 preface goes to gRPC,
- * and any other to the HTTP/1.1 handlers. It acts as gRPC's protocol negotiator, and its handler removes itself once
+ * Serves gRPC and HTTP/1.1 on one port, as etcd does. A connection that starts with the HTTP/2 preface goes to gRPC, which shares it with an {@link Http2Router}, and any other to the HTTP/1.1 handlers. It acts as gRPC's protocol negotiator, and its handler removes itself once
  * the protocol is known. A connection of the JDBC driver first moves to a dedicated event loop. Thread-safe.
  */
 final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
@@ -45,9 +48,18 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
     private final HttpServerContext http;
     private final ClientListener listener;
     private final DedicatedLoops dedicated;
+    private final Semaphore httpStreams;
+    private final RequestPacer.Budget largeRequests;
     private final @Nullable ConnectionSecurity security;
 
-    PrefaceNegotiator(HttpServerContext http, ClientListener listener, DedicatedLoops dedicated) {
+    PrefaceNegotiator(
+            HttpServerContext http,
+            ClientListener listener,
+            DedicatedLoops dedicated,
+            Semaphore httpStreams,
+            RequestPacer.Budget largeRequests) {
+        this.httpStreams = httpStreams;
+        this.largeRequests = largeRequests;
         this.dedicated = dedicated;
         this.http = http;
         this.listener = listener;
@@ -136,7 +148,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
         }
 
         private void addTls(ChannelHandlerContext ctx, ConnectionSecurity settings) {
-            tls = settings.newHandler();
+            tls = settings.newHandler(listener.protocols().contains(Protocol.GRPC));
             ctx.pipeline().addBefore(ctx.name(), null, tls);
         }
 
@@ -183,7 +195,19 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
             }
         }
 
+        private void addHttpToStream(ChannelPipeline stream) {
+            if (tls == null && !listener.allowedHosts().isEmpty()) {
+                stream.addLast(new HostFilter(listener.allowedHosts()));
+            }
+            http.addToStream(stream);
+        }
+
         private void addGrpc(ChannelHandlerContext ctx) {
+            RequestPacer.install(grpcHandler, largeRequests);
+            if (listener.protocols().contains(Protocol.PROBES)) {
+                Http2Router.install(
+                        grpcHandler, httpStreams, http.responseMemory().reached(), this::addHttpToStream);
+            }
             ClientConnection connection = ClientConnection.open(ctx.channel(), grpcHandler, http.responseMemory());
             ctx.pipeline()
                     .addAfter(ctx.name(), null, grpc.newHandler(grpcHandler))

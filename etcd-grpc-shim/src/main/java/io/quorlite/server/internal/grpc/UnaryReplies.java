@@ -2,6 +2,7 @@ package io.quorlite.server.internal.grpc;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.grpc.netty.shaded.io.netty.util.internal.ThreadExecutorMap;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -54,13 +55,13 @@ public final class UnaryReplies {
             client.onError(errors.of(refused).asRuntimeException());
             return;
         }
-        Executor loop = ThreadExecutorMap.currentExecutor();
+        EventExecutor loop = ThreadExecutorMap.currentExecutor();
         if (loop == null || result.isDone()) {
             var unused = result.whenComplete((value, failure) -> respond(client, value, failure, reply));
             return;
         }
         var unused = result.whenComplete((value, failure) -> {
-            if (value instanceof EncodedReply) {
+            if (value instanceof EncodedReply || loop.inEventLoop()) {
                 respond(client, value, failure, reply);
             } else {
                 loop.execute(() -> respond(client, value, failure, reply));

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufInputStream;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Serves the requests of one HTTP/1.1 connection sequentially: health checks, metrics, and gRPC methods called with
+ * Serves the requests of one HTTP/1.1 connection, or of an {@link HttpStream}, sequentially: health checks, metrics, and gRPC methods called with
  * JSON. While a request is being served, the handler keeps reading from the socket to detect a disconnect, and pauses
  * once the next request has arrived. A WebSocket upgrade is the connection's last request.
  */
@@ -136,7 +137,7 @@ final class HttpHandler extends ChannelDuplexHandler {
     private HttpExchange exchange(
             ChannelHandlerContext ctx, FullHttpRequest request, String path, HttpResponseWriter writer) {
         if (callOrigin == null) {
-            callOrigin = CallOrigin.of(ctx.channel(), ctx.pipeline().get(SslHandler.class));
+            callOrigin = CallOrigin.of(socket(ctx), socket(ctx).pipeline().get(SslHandler.class));
         }
         int bytes = request.content().readableBytes();
         HttpExchange exchange = new HttpExchange(ctx, shared, request, path, callOrigin, writer, () -> {
@@ -313,13 +314,18 @@ final class HttpHandler extends ChannelDuplexHandler {
         return connection;
     }
 
+    /** Returns the channel that has the client's identity. */
+    private static Channel socket(ChannelHandlerContext ctx) {
+        return ctx.channel() instanceof HttpStream stream ? stream.parent() : ctx.channel();
+    }
+
     private static Attributes attributes(ChannelHandlerContext ctx, ClientConnection connection) {
         Attributes.Builder attributes = Attributes.newBuilder()
                 .set(ClientConnection.KEY, connection)
                 .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress());
-        SslHandler tls = ctx.pipeline().get(SslHandler.class);
-        attributes.set(CallOrigin.KEY, CallOrigin.of(ctx.channel(), tls));
+        SslHandler tls = socket(ctx).pipeline().get(SslHandler.class);
+        attributes.set(CallOrigin.KEY, CallOrigin.of(socket(ctx), tls));
         if (tls != null) {
             attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
         }

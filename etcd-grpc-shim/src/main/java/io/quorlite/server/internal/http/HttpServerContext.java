@@ -1,12 +1,13 @@
 package io.quorlite.server.internal.http;
 
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 
 /**
- * The state that all HTTP/1.1 connections of a server share.
+ * The state that all HTTP connections of a server share.
  *
  * @param probes the GET endpoints, such as health checks and metrics
  * @param responseMemory the memory limiter for request bodies and responses
@@ -29,7 +30,7 @@ public record HttpServerContext(
      * The size limit of all headers of a request. etcd allows 1 MiB, but headers do not count against the memory limit,
      * so they must stay near the heap that is set aside for a connection.
      */
-    private static final int HEADER_BYTES_MAX = 32 << 10;
+    static final int HEADER_BYTES_MAX = 32 << 10;
 
     private static final int LINE_BYTES_MAX = 4 << 10;
     private static final int CHUNK_BYTES = 8 << 10;
@@ -45,5 +46,10 @@ public record HttpServerContext(
                 .addAfter(ctx.name(), null, new HttpHandler(this))
                 .addAfter(ctx.name(), null, new HttpBodyAggregator(responseMemory, bodyBytesMax()))
                 .addAfter(ctx.name(), null, new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES));
+    }
+
+    /** Adds the HTTP handlers to the pipeline of a stream that {@link Http2Router} has opened. */
+    public void addToStream(ChannelPipeline stream) {
+        stream.addLast(new HttpBodyAggregator(responseMemory, bodyBytesMax()), new HttpHandler(this));
     }
 }

@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.MetadataUtils;
+import io.quorlite.auth.AuthException;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.etcd.internal.codec.NodeIdentity;
 import io.quorlite.etcd.internal.codec.StatusMapper;
@@ -194,6 +195,30 @@ class WatchServiceTest {
 
         assertThat(client.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(stream.closed.await(60, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void revokedPermissionMakesTheGoClientResumeAndCancelsTheWatchOfOthers() throws InterruptedException {
+        AuthException denied = new AuthException(AuthException.Kind.PERMISSION_DENIED, "revoked");
+        Client other = new Client();
+        other.listen();
+        other.create(false);
+        other.next();
+        stream().sink.denied(0, denied, 1);
+        assertThat(other.next().getCancelReason()).contains("permission denied");
+
+        channel.shutdownNow();
+        channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
+                .usePlaintext()
+                .userAgent("grpc-go/1.83.2")
+                .build();
+        Client go = new Client();
+        go.listen();
+        go.create(false);
+        go.next();
+        stream().sink.denied(0, denied, 1);
+        assertThat(go.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(go.responses).isEmpty();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorlite.server.CallCounts;
+import io.quorlite.server.internal.flow.RequestPacer;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.server.internal.http.CorsPolicy;
 import io.quorlite.server.internal.http.HttpMethods;
@@ -20,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -56,7 +58,9 @@ public final class ServedService implements AutoCloseable {
                                 new CallCounts(),
                                 1 << 20),
                         ClientListener.of(List.of(address), null).get(0),
-                        dedicated))
+                        dedicated,
+                        new Semaphore(100),
+                        new RequestPacer.Budget()))
                 .directExecutor()
                 .addService(ServerInterceptors.intercept(MalformedRequests.wrap(service), gate.interceptor(noLeader)))
                 .build()

@@ -68,6 +68,7 @@ public record NodeStatus(
      * @param fsyncs the recent fsyncs of the Raft log; null if the node is starting or runs a release before 0.3
      * @param impairments the partial failures that the node observes; null if there are none, or if the node runs a release
      *     before 0.4
+     * @param limitsReached the labels of the client limits that were reached recently; null if there are none
      */
     public record Resources(
             @Nullable Disk disk,
@@ -75,7 +76,8 @@ public record NodeStatus(
             @Nullable SqlQuotaUsage sqlRoom,
             @Nullable IndexMemory indexMemory,
             @Nullable Fsyncs fsyncs,
-            @Nullable List<Impaired> impairments)
+            @Nullable List<Impaired> impairments,
+            @Nullable List<String> limitsReached)
             implements Inlined {}
 
     public String clusterId() {

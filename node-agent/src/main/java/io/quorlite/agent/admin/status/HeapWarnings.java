@@ -5,14 +5,15 @@ import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.server.internal.flow.ReachedLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * Builds the status warnings about members whose in-memory key index is close to its share of the Java heap. Does no
- * I/O.
+ * Builds the status warnings about members whose in-memory key index is close to its share of the Java heap, or whose clients have met a limit. Does no I/O.
  */
 final class HeapWarnings {
     /**
@@ -24,8 +25,7 @@ final class HeapWarnings {
     private HeapWarnings() {}
 
     /**
-     * Returns {@code warnings}, plus a warning for each member whose in-memory key index is close to its share of the
-     * Java heap.
+     * Returns {@code warnings}, plus the warnings about {@code members}.
      */
     static List<Warning> withWarnings(List<Warning> warnings, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
@@ -40,6 +40,12 @@ final class HeapWarnings {
                                 + ". At the limit only deletions and compactions are accepted. Delete keys and compact, or"
                                 + " restart the nodes one by one with NODE_AGENT_HEAP="
                                 + HeapLimits.heapFor(index.usedBytes()) + " or more"));
+            }
+            List<String> reached = Objects.requireNonNullElse(member.resources().limitsReached(), List.of());
+            for (ReachedLimits.Limit limit : ReachedLimits.Limit.values()) {
+                if (reached.contains(limit.label())) {
+                    all.add(new Warning("W-LIMIT", member.name() + " reached the limit of " + limit.advice()));
+                }
             }
         }
         return all;

@@ -6,18 +6,22 @@ import io.quorlite.agent.data.backup.BackupStatus;
 import io.quorlite.agent.data.backup.continuous.ContinuousStatus;
 import io.quorlite.agent.host.config.MemoryProfile;
 import io.quorlite.agent.observe.tracing.Traces;
+import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreCounts;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.etcd.EtcdServer;
+import io.quorlite.internal.kvstore.index.SpaceUsage;
+import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.ReplicationCounts;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.server.ClientLimits;
+import io.quorlite.server.internal.flow.ReachedLimits;
 import io.quorlite.server.internal.metrics.MetricsText;
 import java.time.Instant;
 import java.util.List;
@@ -59,6 +63,7 @@ public final class NodeMetrics {
         continuousBackup(text, ContinuousStatus.of(node.records(), Instant.now()));
         log(text, node);
         clients(text, clients);
+        prefixQuotas(text, node);
         return text.toString();
     }
 
@@ -269,6 +274,24 @@ public final class NodeMetrics {
         }
     }
 
+    private static void prefixQuotas(MetricsText text, LocalNode node) {
+        List<PrefixQuota> quotas = PrefixQuota.in(node.store().system().list(PrefixQuota.RECORDS));
+        MetricsText.Metric limits =
+                text.gauge("quorlite_prefix_quota_limit", "Quota of a key prefix; 0 means no limit.");
+        for (PrefixQuota quota : quotas) {
+            String prefix = KeyText.of(quota.prefix());
+            limits.add(quota.bytes(), "prefix", prefix, "of", "bytes")
+                    .add(quota.keys(), "prefix", prefix, "of", "keys")
+                    .add(quota.writesPerSecond(), "prefix", prefix, "of", "writes_per_second");
+        }
+        MetricsText.Metric used = text.gauge("quorlite_prefix_quota_used", "Usage of a key prefix that has a quota.");
+        for (PrefixQuota quota : quotas) {
+            String prefix = KeyText.of(quota.prefix());
+            SpaceUsage usage = node.store().prefixQuotas().usage(quota.prefix());
+            used.add(usage.bytes(), "prefix", prefix, "of", "bytes").add(usage.keys(), "prefix", prefix, "of", "keys");
+        }
+    }
+
     private static void clients(MetricsText text, EtcdServer clients) {
         text.gauge("quorlite_client_connections", "Number of open TCP connections to the etcd client port.")
                 .add(clients.connections());
@@ -288,6 +311,12 @@ public final class NodeMetrics {
                             "Number of trace spans, by outcome: sent to the collector or dropped.")
                     .add(traces.sent(), "outcome", "sent")
                     .add(traces.dropped(), "outcome", "dropped");
+        }
+        MetricsText.Metric reached = text.counter(
+                "quorlite_limit_reached_total",
+                "Number of times that a limit made a request fail or connections wait.");
+        for (ReachedLimits.Limit limit : ReachedLimits.Limit.values()) {
+            reached.add(clients.reachedLimits().count(limit), "limit", limit.label());
         }
         ClientLimits limits = clients.clientLimits();
         text.gauge(

@@ -29,6 +29,7 @@ import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.server.internal.flow.ReachedLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -72,6 +73,7 @@ public final class StatusSource implements AutoCloseable {
     private final ExecutorService responder = Executors.newFixedThreadPool(2, DaemonThreads.named("status-reply"));
     private volatile Supplier<@Nullable Fsyncs> fsyncs = () -> null;
     private volatile Supplier<List<ClusterStatus.Warning>> launcherWarnings = List::of;
+    private volatile ReachedLimits reached = new ReachedLimits(System::nanoTime);
     private volatile boolean serving;
 
     /** Queries another member's status through its peer port. Blocks. */
@@ -103,7 +105,8 @@ public final class StatusSource implements AutoCloseable {
     }
 
     /** Records that the client ports are open. Until then, the node does not report itself as ready. */
-    public void serving() {
+    public void serving(ReachedLimits limits) {
+        reached = limits;
         serving = true;
     }
 
@@ -123,6 +126,8 @@ public final class StatusSource implements AutoCloseable {
         Instant certificateEnd = node.certificateEnd().get();
         List<NodeStatus.Impaired> impairments =
                 node.store().impairments().stream().map(NodeStatus.Impaired::of).toList();
+        List<String> limits =
+                reached.recent().stream().map(ReachedLimits.Limit::label).toList();
         return new NodeStatus(
                 new NodeStatus.Identity(
                         NodeRecord.hex(status.clusterId()),
@@ -155,7 +160,8 @@ public final class StatusSource implements AutoCloseable {
                         sqlQuotaUsage(),
                         node.store().indexMemory(),
                         fsyncs.get(),
-                        impairments.isEmpty() ? null : impairments));
+                        impairments.isEmpty() ? null : impairments,
+                        limits.isEmpty() ? null : limits));
     }
 
     /** Sets the source of the warnings about the node's launcher. */

@@ -45,6 +45,7 @@ class ClusterSummaryTest {
     private @Nullable SqlQuotaUsage sqlRoom;
     private List<String> alarms = List.of();
     private @Nullable List<NodeStatus.Impaired> impairments;
+    private @Nullable List<String> limits;
     private long damaged;
     private @Nullable IndexMemory index;
 
@@ -75,7 +76,7 @@ class ClusterSummaryTest {
                 end,
                 new NodeStatus.Addresses(List.of(), "", adminAddress),
                 id == leaderId ? progress : List.of(),
-                new NodeStatus.Resources(disk, null, sqlRoom, index, null, impairments));
+                new NodeStatus.Resources(disk, null, sqlRoom, index, null, impairments, limits));
     }
 
     /** Returns the codes and texts of the warnings about three voters with these heaps, of which n3 is an arbiter. */
@@ -609,6 +610,18 @@ class ClusterSummaryTest {
         heard(3, 10L);
 
         assertThat(summary(1, 1).ha()).isFalse();
+    }
+
+    @Test
+    void warnsOfReachedLimitsWithTheirRemedy() {
+        voters(1);
+        limits = List.of("watches", "of_a_later_release");
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+
+        assertThat(summary(1, 1).warnings())
+                .singleElement()
+                .asString()
+                .contains("W-LIMIT", "n1 reached the limit of watches", "NODE_AGENT_HEAP");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.quorlite.agent.cluster.pki.MemoryRecords;
 import io.quorlite.agent.cluster.pki.TestPki;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.server.internal.flow.ReachedLimits;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
@@ -80,7 +81,7 @@ class StatusSourceTest {
                 StatusSource status = new StatusSource(node(store, "127.0.0.1:1"), null)) {
             store.checkLinearizable().get();
             assertThat(status.local().ready()).isFalse();
-            status.serving();
+            status.serving(new ReachedLimits(System::nanoTime));
             Polling.await("readiness", () -> status.local().ready());
         }
     }
