@@ -238,8 +238,14 @@ class UsersTest {
             assertThat(heard.next()).isEqualTo("0: PERMISSION_DENIED");
             assertThat(heard.next()).isEqualTo("alice/1");
 
-            change(AuthChange.changePassword("alice", "new")); // the client can reauthenticate and resume
-            assertThat(heard.next()).isEqualTo("over: AUTH_OLD_REVISION");
+            change(AuthChange.changePassword("alice", "new"));
+            get(store.put(Op.Put.of(MINE, Bytes.utf8("2"))));
+            assertThat(heard.next()).isEqualTo("alice/1");
+            watch.create(WatchRequest.of(KeyRange.single(MINE), 0));
+            assertThat(heard.next()).isEqualTo("-1: AUTH_OLD_REVISION");
+
+            change(AuthChange.deleteUser("alice"));
+            assertThat(heard.next()).isEqualTo("1: PERMISSION_DENIED");
         }
     }
 
