@@ -1802,6 +1802,10 @@ components:
           type: array
           description: The partial failures that the node observes. Absent if there are none.
           items: {$ref: '#/components/schemas/Impairment'}
+        limitsReached:
+          type: array
+          description: The limits that clients have met in the last ten minutes, as labels of `quorlite_limit_reached_total`. Absent if there are none.
+          items: {type: string}
     Impairment:
       description: A partial failure of a node's disk, apply thread or link to another member.
       type: object
