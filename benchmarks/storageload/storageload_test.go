@@ -167,7 +167,7 @@ func TestSummarizesAllClients(t *testing.T) {
 		client.latencies = append(client.latencies, time.Duration(millis)*time.Millisecond)
 	}
 
-	expected := result{Operations: 200, Errors: 3, Seconds: 2, P50Millis: 100, P99Millis: 198}
+	expected := result{Operations: 200, Errors: 3, Seconds: 2, P50Millis: 100, P99Millis: 198, MaxMillis: 200}
 	if got := summarize(tallies, 2*time.Second); got != expected {
 		t.Errorf("got %+v, expected %+v", got, expected)
 	}
