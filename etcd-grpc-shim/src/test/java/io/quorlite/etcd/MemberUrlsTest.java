@@ -7,12 +7,14 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.etcd.internal.service.PeerUrls;
 import io.quorlite.etcd.proto.rpc.ClusterGrpc;
 import io.quorlite.etcd.proto.rpc.MemberAddRequest;
 import io.quorlite.etcd.proto.rpc.MemberRemoveRequest;
 import io.quorlite.etcd.proto.rpc.MemberUpdateRequest;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.tls.TestCa;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -85,5 +87,26 @@ class MemberUrlsTest {
                 MemberRemoveRequest.newBuilder().setID(added.getID()).build());
         assertThat(store.system().list("members/peer-urls/")).isEmpty();
         assertThat(cluster.memberAdd(second).getMembersCount()).isEqualTo(2);
+    }
+
+    @Test
+    void dialsByAStoredSchemeOnlyAfterAMemberUpdateHasChangedOne() throws Exception {
+        TestCa ca = new TestCa("peers");
+        Datastore store = open(DatastoreConfig.builder(folder)
+                .peerSecurity(new DatastoreConfig.PeerSecurity(ca.identity(ca.issue(1)))));
+        long id = store.status().replication().memberId();
+        PeerAddress address = new PeerAddress("127.0.0.1", 1);
+        PeerUrls urls = new PeerUrls(store);
+        urls.store(id, URLS).join(); // as release 0.4 left them after a move to TLS
+
+        assertThat(urls.usesTls(address)).isTrue();
+        assertThat(urls.of(id, address)).allMatch(url -> url.startsWith("https://"));
+
+        serve(store)
+                .memberUpdate(MemberUpdateRequest.newBuilder()
+                        .setID(id)
+                        .addAllPeerURLs(URLS)
+                        .build());
+        assertThat(urls.usesTls(address)).isFalse();
     }
 }

@@ -59,6 +59,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,6 +95,7 @@ final class EtcdFrontEnd implements FrontEnd {
     private @Nullable StartingProbes probes;
     private @Nullable Placeholder placeholder;
     private @Nullable ReplicaKeeper keeper;
+    private volatile Supplier<List<String>> plaintextMembers = List::of;
 
     /**
      * Creates the front end, and validates the flags that it uses.
@@ -204,7 +206,14 @@ final class EtcdFrontEnd implements FrontEnd {
         Objects.requireNonNull(bootstrap).configure(config);
         FileTls dialing = peers.usesTls() ? null : TlsOptions.PEER.loadForDialing(flags, folder.root());
         Datastore store = Datastore.open(config.clientUrls(clientUrls).build(), host);
-        peers.followSchemes(new PeerUrls(store)::usesTls, dialing);
+        PeerUrls urls = new PeerUrls(store);
+        peers.followSchemes(urls::usesTls, dialing);
+        if (peers.usesTls()) {
+            plaintextMembers = () -> store.members().stream()
+                    .filter(member -> !urls.usesTls(member.peerAddress()))
+                    .map(Member::name)
+                    .toList();
+        }
         placeholder = Placeholder.keep(folder.root());
         peers.routes().put(ClusterListing.PATH, () -> Reply.text(200, Json.write(ClusterListing.of(store))));
         keeper = replicas.map(declared -> ReplicaKeeper.start(declared, store, peers))
@@ -306,7 +315,19 @@ final class EtcdFrontEnd implements FrontEnd {
     @Override
     public List<ClusterStatus.Warning> warnings() {
         String problem = keeper == null ? "" : keeper.scaledBelowQuorum();
-        return problem.isEmpty() ? List.of() : List.of(new ClusterStatus.Warning("W-REPLICAS", problem));
+        List<ClusterStatus.Warning> warnings = new ArrayList<>();
+        if (!problem.isEmpty()) {
+            warnings.add(new ClusterStatus.Warning("W-REPLICAS", problem));
+        }
+        List<String> plaintext = plaintextMembers.get();
+        if (!plaintext.isEmpty()) {
+            warnings.add(
+                    new ClusterStatus.Warning(
+                            "W-PEER-PLAINTEXT",
+                            "Peers connect to " + String.join(", ", plaintext)
+                                    + " without TLS, because the member list has http URLs. Set https URLs with etcdctl member update."));
+        }
+        return warnings;
     }
 
     @Override

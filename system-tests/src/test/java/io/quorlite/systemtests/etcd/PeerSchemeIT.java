@@ -51,6 +51,7 @@ class PeerSchemeIT {
                 assertThat(moved.etcdctl("get moved --print-value-only").strip())
                         .isEqualTo(moved.name);
                 assertThat(moved.etcdctl("member list")).contains(first.peerUrl, second.peerUrl, third.peerUrl);
+                assertThat(moved.agent(0, "status").contains("without TLS")).isEqualTo(moved != third);
             }
         }
     }

@@ -9,6 +9,7 @@ import io.quorlite.system.SystemTxn;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +24,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class PeerUrls {
     private static final String RECORD_PREFIX = "members/peer-urls/";
+
+    /** Exists after the first change of a scheme. Until then, stored schemes are ignored: release 0.4 did not keep them current, and a stale one must not turn TLS off. */
+    private static final String SCHEMES_RECORD = "members/peer-schemes";
+
     private static final int URLS_MAX = 32;
 
     private final SystemRecords records;
@@ -38,7 +43,16 @@ public final class PeerUrls {
         return records.get(recordName(memberId))
                 .map(PeerUrls::decode)
                 .filter(urls -> address(urls).equals(Optional.of(address))) // ignore URLs from before an address change
+                .map(urls -> storesSchemes() || !secured
+                        ? urls
+                        : urls.stream()
+                                .map(url -> url.replaceFirst("^http:", "https:"))
+                                .toList())
                 .orElse(List.of((secured ? "https://" : "http://") + address));
+    }
+
+    private boolean storesSchemes() {
+        return records.get(SCHEMES_RECORD).isPresent();
     }
 
     /**
@@ -63,18 +77,22 @@ public final class PeerUrls {
     CompletableFuture<Boolean> storeWithSchemes(long memberId, List<String> urls, Map<Long, List<String>> present) {
 
         Map<Long, List<String>> written = new TreeMap<>(present);
-        written.keySet().removeIf(id -> records.get(recordName(id)).isPresent());
+        if (storesSchemes()) {
+            written.keySet().removeIf(id -> records.get(recordName(id)).isPresent());
+        }
         written.put(memberId, urls.stream().distinct().sorted().toList());
-        return records.commit(new SystemTxn(
-                List.of(),
-                written.entrySet().stream()
-                        .map(each -> new SystemTxn.Change(
-                                recordName(each.getKey()), Bytes.utf8(String.join("\n", each.getValue()))))
-                        .toList()));
+        List<SystemTxn.Change> changes =
+                new ArrayList<>(List.of(new SystemTxn.Change(SCHEMES_RECORD, Bytes.utf8("stored"))));
+        written.forEach(
+                (id, own) -> changes.add(new SystemTxn.Change(recordName(id), Bytes.utf8(String.join("\n", own)))));
+        return records.commit(new SystemTxn(List.of(), changes));
     }
 
     /** Returns whether the member at {@code address} has an https URL. Does not block. */
     public boolean usesTls(PeerAddress address) {
+        if (!storesSchemes()) {
+            return secured;
+        }
         return records.list(RECORD_PREFIX).stream()
                 .map(PeerUrls::decode)
                 .filter(urls -> address(urls).equals(Optional.of(address)))
