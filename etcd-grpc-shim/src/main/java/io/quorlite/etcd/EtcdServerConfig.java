@@ -126,9 +126,12 @@ public record EtcdServerConfig(
     public record Security(TlsIdentity identity, CertificateCheck check) {}
 
     private @Nullable ConnectionSecurity connectionSecurity(ServerHostSettings host) {
-        return security == null
-                ? null
-                : new ConnectionSecurity(security.identity(), security.check()).restricting(host.monitoringOnly());
+        if (security == null) {
+            return null;
+        }
+        ConnectionSecurity tls =
+                new ConnectionSecurity(security.identity(), security.check()).restricting(host.monitoringOnly());
+        return host.nativeTls() ? tls.preferringNative(security.identity()) : tls;
     }
 
     /**

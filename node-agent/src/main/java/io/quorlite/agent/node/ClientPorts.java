@@ -4,6 +4,7 @@ import io.quorlite.agent.admin.status.LocalNode;
 import io.quorlite.agent.admin.status.NodeMetrics;
 import io.quorlite.agent.cluster.pki.EtcdCaller;
 import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.agent.host.config.MemoryProfile;
 import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
@@ -50,6 +51,7 @@ final class ClientPorts {
                         ServerHostSettings.DEFAULT
                                 .withListeners(optionalListeners(settings, security))
                                 .withHostMetrics(nodeMetrics)
+                                .withNativeTls(MemoryProfile.current().equals("standard"))
                                 .withMonitoringOnly(EtcdCaller::isMetricsOnly));
         started.complete(server);
         return server;

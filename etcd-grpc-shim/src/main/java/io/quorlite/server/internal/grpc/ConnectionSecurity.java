@@ -1,5 +1,6 @@
 package io.quorlite.server.internal.grpc;
 
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
@@ -30,6 +31,7 @@ public final class ConnectionSecurity {
     private final Supplier<SSLEngine> engines;
     private final Check check;
     private final Predicate<X509Certificate> monitoringOnly;
+    private final @Nullable NativeTls nativeTls;
     private final RejectionLog log = new RejectionLog(Loggers.getLogger(ConnectionSecurity.class));
 
     /** Checks a connection whose handshake has succeeded. */
@@ -58,10 +60,15 @@ public final class ConnectionSecurity {
      *     requirement already set
      */
     public ConnectionSecurity(Supplier<SSLEngine> engines, Check check) {
-        this(engines, check, certificate -> false);
+        this(engines, check, certificate -> false, null);
     }
 
-    private ConnectionSecurity(Supplier<SSLEngine> engines, Check check, Predicate<X509Certificate> monitoringOnly) {
+    private ConnectionSecurity(
+            Supplier<SSLEngine> engines,
+            Check check,
+            Predicate<X509Certificate> monitoringOnly,
+            @Nullable NativeTls nativeTls) {
+        this.nativeTls = nativeTls;
         this.engines = engines;
         this.check = check;
         this.monitoringOnly = monitoringOnly;
@@ -83,11 +90,20 @@ public final class ConnectionSecurity {
      * health checks and metrics.
      */
     public ConnectionSecurity restricting(Predicate<X509Certificate> restricted) {
-        return new ConnectionSecurity(engines, check, restricted);
+        return new ConnectionSecurity(engines, check, restricted, nativeTls);
+    }
+
+    /** Returns a copy of these mutual TLS settings that uses {@link NativeTls} if the host can load it. */
+    public ConnectionSecurity preferringNative(TlsIdentity identity) {
+        return new ConnectionSecurity(engines, check, monitoringOnly, new NativeTls(identity));
     }
 
     /** @param grpc whether the listener serves gRPC. It then prefers HTTP/2, which a proxy needs for gRPC calls */
-    SslHandler newHandler(boolean grpc) {
+    SslHandler newHandler(ByteBufAllocator allocator, boolean grpc) {
+        SslHandler fast = grpc && nativeTls != null ? nativeTls.newHandler(allocator) : null;
+        if (fast != null) {
+            return fast;
+        }
         SSLEngine engine = engines.get();
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setApplicationProtocols(grpc ? new String[] {"h2", "http/1.1"} : new String[] {"http/1.1", "h2"});

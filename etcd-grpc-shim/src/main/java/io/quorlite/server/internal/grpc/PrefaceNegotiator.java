@@ -148,7 +148,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
         }
 
         private void addTls(ChannelHandlerContext ctx, ConnectionSecurity settings) {
-            tls = settings.newHandler(listener.protocols().contains(Protocol.GRPC));
+            tls = settings.newHandler(ctx.alloc(), listener.protocols().contains(Protocol.GRPC));
             ctx.pipeline().addBefore(ctx.name(), null, tls);
         }
 
