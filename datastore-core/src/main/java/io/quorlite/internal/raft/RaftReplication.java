@@ -153,7 +153,10 @@ public final class RaftReplication implements Replication {
         boolean opened = false;
         try {
             segments = SegmentedLogStorage.open(
-                    environment.disk(), config.directory().resolve("log"), logOptions(), failures::fatal);
+                    environment.disk(),
+                    config.directory().resolve("log"),
+                    logOptions().withUnverifiedIndexMax(replica.completeIndex()),
+                    failures::fatal);
             boolean alone = !config.networked() || isOnlyVoter(segments.recoveredConfiguration(), record);
             SyncedEnd end = new SyncedEnd(config.directory());
             new RaftFileCheck(config, segments, record, alone).run(replica.appliedIndex(), votes.getTerm(), end.read());

@@ -7,10 +7,11 @@ package io.quorlite.internal.raft.log;
  *     larger file
  * @param preallocateBytes how far the active segment is filled with zeros beyond its last record
  * @param cacheEntriesMax the maximum number of newest entries cached in memory
- * @param cacheBytesMax the maximum total size of the cached entries' data; the newest entry is cached regardless of its
- *     size
+ * @param cacheBytesMax the maximum total size of the cached entries' data; the newest entry is cached regardless of its size
+ * @param unverifiedIndexMax the last index that the log may leave unread when it opens after a clean shutdown; 0 verifies every record
  */
-public record LogOptions(int segmentBytes, int preallocateBytes, int cacheEntriesMax, long cacheBytesMax) {
+public record LogOptions(
+        int segmentBytes, int preallocateBytes, int cacheEntriesMax, long cacheBytesMax, long unverifiedIndexMax) {
     /**
      * The highest allowed segment size setting. It keeps a segment file below 2 GiB even after a record of maximum size
      * is appended.
@@ -35,7 +36,15 @@ public record LogOptions(int segmentBytes, int preallocateBytes, int cacheEntrie
         }
     }
 
+    public LogOptions(int segmentBytes, int preallocateBytes, int cacheEntriesMax, long cacheBytesMax) {
+        this(segmentBytes, preallocateBytes, cacheEntriesMax, cacheBytesMax, 0);
+    }
+
     public LogOptions withSegmentBytes(int bytes) {
-        return new LogOptions(bytes, preallocateBytes, cacheEntriesMax, cacheBytesMax);
+        return new LogOptions(bytes, preallocateBytes, cacheEntriesMax, cacheBytesMax, unverifiedIndexMax);
+    }
+
+    public LogOptions withUnverifiedIndexMax(long index) {
+        return new LogOptions(segmentBytes, preallocateBytes, cacheEntriesMax, cacheBytesMax, index);
     }
 }

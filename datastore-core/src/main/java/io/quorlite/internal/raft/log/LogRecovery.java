@@ -14,7 +14,7 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * Recovers a Raft log when it is opened: verifies every record, finishes operations that a crash interrupted, and
+ * Recovers a Raft log when it is opened: verifies every record that {@link SegmentSummaries} does not cover, finishes operations that a crash interrupted, and
  * rejects states that a crash cannot cause. Used once, by one thread.
  *
  * <p>It repairs leftover temporary files, segments entirely below the first index, an unfinished truncation recorded in
@@ -81,11 +81,12 @@ final class LogRecovery {
         for (String name : names) {
             segments.addLast(Segment.open(disk, directory.resolve(name), options));
         }
+        SegmentSummaries summaries = SegmentSummaries.take(disk, directory);
         // Sync the directory: after a process crash, the files just listed may exist only in the page cache.
         disk.syncDirectory(directory);
         deleteDroppedSegments();
         requireNewestSegment();
-        readSegments();
+        readSegments(summaries);
         updateState();
     }
 
@@ -125,7 +126,7 @@ final class LogRecovery {
         }
     }
 
-    private void readSegments() throws IOException {
+    private void readSegments(SegmentSummaries summaries) throws IOException {
         long firstIndex = state.value().firstIndex();
         if (!segments.isEmpty() && segments.getFirst().firstIndex() > firstIndex) {
             throw new CorruptLogException("the Raft log in " + directory + " lacks the entries from index " + firstIndex
@@ -133,6 +134,9 @@ final class LogRecovery {
         }
         List<Segment> inOrder = List.copyOf(segments);
         for (int i = 0; i + 1 < inOrder.size(); i++) {
+            if (inOrder.get(i + 1).firstIndex() - 1 <= options.unverifiedIndexMax()) {
+                adoptSummary(summaries, inOrder.get(i), inOrder.get(i + 1));
+            }
             // A segment is created only after the previous one is completely durable.
             readTo(inOrder.get(i), inOrder.get(i + 1).firstIndex() - 1);
         }
@@ -143,6 +147,16 @@ final class LogRecovery {
             }
         }
         terms.dropBefore(firstIndex);
+    }
+
+    private void adoptSummary(SegmentSummaries summaries, Segment segment, Segment next) throws IOException {
+        summaries.replay(segment, next, (bytes, term, configuration) -> {
+            segment.adopt(bytes, configuration);
+            terms.add(segment.lastIndex(), term);
+            if (configuration && segment.lastIndex() >= state.value().firstIndex()) {
+                configurations.add(segment.read(segment.lastIndex()));
+            }
+        });
     }
 
     /** Reads a segment that is known to be durable up to {@code lastIndex}. */
@@ -216,11 +230,11 @@ final class LogRecovery {
                         segment,
                         "found an out-of-sequence record with index " + record.index() + " and term " + record.term());
             }
-            if (record.entryType() == EntryType.ENTRY_TYPE_CONFIGURATION_VALUE
-                    && record.index() >= state.value().firstIndex()) {
+            boolean configuration = record.entryType() == EntryType.ENTRY_TYPE_CONFIGURATION_VALUE;
+            if (configuration && record.index() >= state.value().firstIndex()) {
                 configurations.add(EntryCodec.decode(record, scanner.payload(offset, record)));
             }
-            segment.adopt(record.recordBytes());
+            segment.adopt(record.recordBytes(), configuration);
             terms.add(record.index(), record.term());
             lastAppend = record.syncedOffset();
         }
@@ -242,7 +256,7 @@ final class LogRecovery {
                 segment.end(),
                 segment.path());
         while (segment.lastIndex() + 1 < nextIndex) {
-            segment.adopt(offset - segment.end());
+            segment.adopt(offset - segment.end(), false);
         }
         return true;
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -42,6 +43,7 @@ final class Segment implements Closeable {
     private final LogOptions options;
 
     private int[] offsets = new int[64];
+    private final BitSet configurations = new BitSet(); // by position in the segment
     private int count;
     private int end = SegmentHeader.BYTES;
     /** The file offset from which all bytes are known to be zero. */
@@ -117,6 +119,19 @@ final class Segment implements Closeable {
         return end;
     }
 
+    int salt() {
+        return header.salt();
+    }
+
+    int recordBytes(long index) {
+        int slot = (int) (index - firstIndex());
+        return (slot + 1 < count ? offsets[slot + 1] : end) - offsets[slot];
+    }
+
+    boolean isConfiguration(long index) {
+        return configurations.get((int) (index - firstIndex()));
+    }
+
     Path path() {
         return path;
     }
@@ -155,7 +170,8 @@ final class Segment implements Closeable {
      * Makes the next record in the file, which is {@code bytes} long, visible to readers by adding its offset to the
      * in-memory index.
      */
-    void adopt(long bytes) {
+    void adopt(long bytes, boolean configuration) {
+        configurations.set(count, configuration);
         if (count == offsets.length) {
             offsets = Arrays.copyOf(offsets, count * 2);
         }
@@ -207,9 +223,8 @@ final class Segment implements Closeable {
 
     /** Reads an entry from the file and verifies its checksum. */
     LogEntry read(long index) throws IOException {
-        int slot = (int) (index - firstIndex());
-        int start = offsets[slot];
-        ByteBuffer bytes = ByteBuffer.allocate((slot + 1 < count ? offsets[slot + 1] : end) - start);
+        int start = offsets[(int) (index - firstIndex())];
+        ByteBuffer bytes = ByteBuffer.allocate(recordBytes(index));
         int length = file.read(bytes, start);
         RecordHeader record = length == bytes.capacity() ? RecordHeader.parse(bytes, 0) : null;
         if (record == null

@@ -8,6 +8,7 @@ import io.quorlite.internal.support.Loggers;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
 import io.quorlite.sofajraft.conf.ConfigurationManager;
+import io.quorlite.sofajraft.entity.EnumOutter.EntryType;
 import io.quorlite.sofajraft.entity.LogEntry;
 import io.quorlite.sofajraft.option.LogStorageOptions;
 import io.quorlite.sofajraft.storage.LogStorage;
@@ -124,7 +125,7 @@ public final class SegmentedLogStorage implements LogStorage {
     }
 
     /**
-     * Opens the log, or creates an empty one. Verifies every record before it returns.
+     * Opens the log, or creates an empty one. Verifies every record after {@link LogOptions#unverifiedIndexMax} before it returns.
      *
      * @param directory exclusive to the log, except that it may also hold a {@link VoteStore}
      * @param preallocator runs the preallocation; {@code Runnable::run} makes the log single-threaded
@@ -335,7 +336,7 @@ public final class SegmentedLogStorage implements LogStorage {
         lock.writeLock().lock();
         try {
             for (LogEntry entry : entries) {
-                active.adopt(RecordWriter.recordBytes(entry));
+                active.adopt(RecordWriter.recordBytes(entry), entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION);
                 lastIndex = entry.getId().getIndex();
                 terms.add(lastIndex, entry.getId().getTerm());
                 cache.add(entry);
@@ -512,6 +513,8 @@ public final class SegmentedLogStorage implements LogStorage {
             if (failure == null && !segments.isEmpty()) {
                 segments.getLast().mark(writer, terms.last());
                 segments.getLast().force();
+                SegmentSummaries.save(
+                        disk, directory, List.copyOf(segments), index -> index < firstIndex ? 0 : terms.at(index));
             }
         } finally {
             for (Segment segment : segments) {

@@ -216,7 +216,13 @@ final class LogMachine {
 
     private SegmentedLogStorage openLog() {
         try {
-            return SegmentedLogStorage.open(seen, DIRECTORY, OPTIONS, Runnable::run, () -> ++salt, failures::add);
+            return SegmentedLogStorage.open(
+                    seen,
+                    DIRECTORY,
+                    OPTIONS.withUnverifiedIndexMax(model.lastIndex() - salt % 8),
+                    Runnable::run,
+                    () -> ++salt,
+                    failures::add);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
