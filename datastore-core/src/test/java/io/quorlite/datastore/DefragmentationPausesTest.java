@@ -2,6 +2,7 @@ package io.quorlite.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.kv.state.CompactionSweep;
 import io.quorlite.internal.kv.state.Defragmentation;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.SqliteStore;
@@ -51,7 +52,12 @@ final class DefragmentationPausesTest {
 
     @Test
     void backsOffWhileLongReadBlocksWalTruncation() throws Exception {
-        Defragmentation defragmentation = new Defragmentation(state, () -> false, steps, failures::add);
+        Defragmentation defragmentation = new Defragmentation(
+                state,
+                new CompactionSweep(state, steps, System::nanoTime, failures::add),
+                () -> false,
+                steps,
+                failures::add);
         CompletableFuture<DefragmentResult> given = defragmentation.start(Duration.ofHours(1));
         try (Connection reader = DriverManager.getConnection("jdbc:sqlite:" + file());
                 Statement statement = reader.createStatement();

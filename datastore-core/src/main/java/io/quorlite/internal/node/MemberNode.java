@@ -217,7 +217,7 @@ public final class MemberNode implements AutoCloseable {
         this.progress = new WatchProgress(hub, threads.timer(), failure);
         this.sweep = new CompactionSweep(state, threads.maintenance(), environment.nanoClock(), failure);
         this.defragmentation =
-                new Defragmentation(state, () -> health.disk().status().isFull(), threads.maintenance(), failure);
+                new Defragmentation(state, sweep, () -> health.disk().status().isFull(), threads.maintenance(), failure);
         this.reads = new ReadPath(
                 state,
                 logParts.barriers(),

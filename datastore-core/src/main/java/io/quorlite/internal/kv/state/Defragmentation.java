@@ -56,6 +56,7 @@ public final class Defragmentation {
     private static final Logger log = Loggers.getLogger(Defragmentation.class);
 
     private final StoreState state;
+    private final CompactionSweep sweep;
     private final BooleanSupplier diskIsFull;
     private final ScheduledExecutorService maintenance;
     private final Consumer<Throwable> fatal;
@@ -64,10 +65,12 @@ public final class Defragmentation {
 
     public Defragmentation(
             StoreState state,
+            CompactionSweep sweep,
             BooleanSupplier diskIsFull,
             ScheduledExecutorService maintenance,
             Consumer<Throwable> fatal) {
         this.state = state;
+        this.sweep = sweep;
         this.diskIsFull = diskIsFull;
         this.maintenance = maintenance;
         this.fatal = fatal;
@@ -118,6 +121,7 @@ public final class Defragmentation {
         private long bytesBefore = -1;
         private boolean packed;
         private long revisionSeen;
+        private CompletableFuture<Void> swept = CompletableFuture.completedFuture(null);
 
         Run(long longestNanos) {
             this.longestNanos = longestNanos;
@@ -151,7 +155,11 @@ public final class Defragmentation {
                 packed = slice.done;
                 boolean written = slice.revision != revisionSeen;
                 revisionSeen = slice.revision;
-                schedule(slice.waits ? COMPACTION_WAIT_NANOS : written ? slice.nanos * PAUSE_FACTOR : 0);
+                if (slice.waits) {
+                    awaitSweep();
+                } else {
+                    schedule(written ? slice.nanos * PAUSE_FACTOR : 0);
+                }
             } catch (DatastoreException stopped) {
                 fail(stopped);
             } catch (IOException e) {
@@ -161,6 +169,14 @@ public final class Defragmentation {
                 fail(ExceptionMapper.stopped());
                 fatal.accept(e);
             }
+        }
+
+        /** Waits for the deletion of compacted rows, which runs faster while a caller waits. */
+        private void awaitSweep() {
+            if (swept.isDone()) {
+                swept = sweep.swept();
+            }
+            schedule(COMPACTION_WAIT_NANOS);
         }
 
         /**
