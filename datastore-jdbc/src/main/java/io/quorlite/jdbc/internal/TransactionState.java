@@ -16,6 +16,7 @@ import io.quorlite.jdbc.session.internal.SqlText;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Threads that share a connection block each other, except in {@link #cancel} and {@link #close}.
  */
 public final class TransactionState {
+    /** Not a monitor: before JDK 24, a virtual thread that waits inside a monitor keeps its carrier thread, which the holder of the write lock may need. */
+    private final ReentrantLock lock = new ReentrantLock();
+
     private final Session session;
     private Transaction next;
     /** Whether {@code PRAGMA query_only} is on. Kept apart from {@link #next}, so that the pragma cannot undo {@code setReadOnly(true)}. */
@@ -74,7 +78,7 @@ public final class TransactionState {
      * @param statement the calling JDBC statement; only its {@code cancel()} can cancel this execution
      * @param rowids whether to return the rowids of inserted rows
      */
-    synchronized Results execute(
+    Results execute(
             Object statement,
             String sql,
             List<@Nullable Object[]> parameters,
@@ -82,24 +86,29 @@ public final class TransactionState {
             int timeoutMillis,
             boolean rowids)
             throws SQLException {
-        List<SqlText> texts = SqlText.split(sql);
-        if (abortCause != null && !texts.isEmpty() && endsAbortedTransaction(texts.get(0))) {
-            List<Result> results = new ArrayList<>(List.of(new Result(null, 0, null)));
-            String rest = texts.stream().skip(1).map(SqlText::sql).collect(Collectors.joining("\n;\n"));
-            if (!rest.isEmpty()) {
-                results.addAll(execute(statement, rest, parameters, pageRows, timeoutMillis, rowids)
-                        .all());
+        lock.lock();
+        try {
+            List<SqlText> texts = SqlText.split(sql);
+            if (abortCause != null && !texts.isEmpty() && endsAbortedTransaction(texts.get(0))) {
+                List<Result> results = new ArrayList<>(List.of(new Result(null, 0, null)));
+                String rest = texts.stream().skip(1).map(SqlText::sql).collect(Collectors.joining("\n;\n"));
+                if (!rest.isEmpty()) {
+                    results.addAll(execute(statement, rest, parameters, pageRows, timeoutMillis, rowids)
+                            .all());
+                }
+                return new Results(results);
             }
-            return new Results(results);
+            boolean expectsOpenTransaction = !autoCommit || isOpenAfter(texts, begun);
+            return call(statement, expectsOpenTransaction, () -> {
+                if (DriverPragma.isIn(texts)) {
+                    return executeAroundPragmas(sql, parameters, pageRows, timeoutMillis);
+                }
+                prepareForStatement();
+                return session.execute(new Request(sql, parameters, pageRows, timeoutMillis, effective(), rowids));
+            });
+        } finally {
+            lock.unlock();
         }
-        boolean expectsOpenTransaction = !autoCommit || isOpenAfter(texts, begun);
-        return call(statement, expectsOpenTransaction, () -> {
-            if (DriverPragma.isIn(texts)) {
-                return executeAroundPragmas(sql, parameters, pageRows, timeoutMillis);
-            }
-            prepareForStatement();
-            return session.execute(new Request(sql, parameters, pageRows, timeoutMillis, effective(), rowids));
-        });
     }
 
     /**
@@ -220,19 +229,34 @@ public final class TransactionState {
         }
     }
 
-    synchronized Page fetch(Object statement, long cursor, int rows) throws SQLException {
-        return call(statement, () -> session.fetch(cursor, rows));
+    Page fetch(Object statement, long cursor, int rows) throws SQLException {
+        lock.lock();
+        try {
+            return call(statement, () -> session.fetch(cursor, rows));
+        } finally {
+            lock.unlock();
+        }
     }
 
-    synchronized Description describe(String sql) throws SQLException {
-        List<SqlText> texts = SqlText.split(sql);
-        DriverPragma pragma = texts.isEmpty() ? null : DriverPragma.of(texts.get(0));
-        return call(this, () -> pragma == null ? session.describe(sql) : pragma.description());
+    Description describe(String sql) throws SQLException {
+        lock.lock();
+        try {
+            List<SqlText> texts = SqlText.split(sql);
+            DriverPragma pragma = texts.isEmpty() ? null : DriverPragma.of(texts.get(0));
+            return call(this, () -> pragma == null ? session.describe(sql) : pragma.description());
+        } finally {
+            lock.unlock();
+        }
     }
 
-    synchronized void discard(long cursor) {
-        if (!closed && cursor != Page.END) {
-            session.discard(cursor);
+    void discard(long cursor) {
+        lock.lock();
+        try {
+            if (!closed && cursor != Page.END) {
+                session.discard(cursor);
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -242,40 +266,51 @@ public final class TransactionState {
         }
     }
 
-    synchronized void commit() throws SQLException {
-        requireOpenToEnd();
-        SessionException failure = abortCause;
-        abortCause = null;
-        if (failure != null) {
+    void commit() throws SQLException {
+        lock.lock();
+        try {
+            requireOpenToEnd();
+            SessionException failure = abortCause;
+            abortCause = null;
+            if (failure != null) {
+                end();
+                throw SqlExceptions.of(closeIfBroken(failure));
+            }
+            if (autoCommit && !session.inTransaction()) {
+                throw SqlExceptions.of(Condition.OTHER, "cannot commit: the connection is in auto-commit mode");
+            }
             end();
-            throw SqlExceptions.of(closeIfBroken(failure));
+            call(this, () -> {
+                session.commit();
+                return true;
+            });
+        } finally {
+            lock.unlock();
         }
-        if (autoCommit && !session.inTransaction()) {
-            throw SqlExceptions.of(Condition.OTHER, "cannot commit: the connection is in auto-commit mode");
-        }
-        end();
-        call(this, () -> {
-            session.commit();
-            return true;
-        });
     }
 
-    synchronized void rollback() throws SQLException {
-        requireOpenToEnd();
-        if (session.gaveUp()) {
-            // The transaction is already gone, but the rollback must still fail: a connection pool takes a successful
-            // rollback as proof that the connection is usable.
-            throw SqlExceptions.of(closeIfBroken(connectionLost()));
+    void rollback() throws SQLException {
+        lock.lock();
+        try {
+            requireOpenToEnd();
+            if (session.gaveUp()) {
+                // The transaction is already gone, but the rollback must still fail: a connection pool takes a
+                // successful
+                // rollback as proof that the connection is usable.
+                throw SqlExceptions.of(closeIfBroken(connectionLost()));
+            }
+            if (autoCommit && abortCause == null && !session.inTransaction()) {
+                throw SqlExceptions.of(Condition.OTHER, "cannot roll back: the connection is in auto-commit mode");
+            }
+            abortCause = null;
+            end();
+            call(this, () -> {
+                session.rollback();
+                return true;
+            });
+        } finally {
+            lock.unlock();
         }
-        if (autoCommit && abortCause == null && !session.inTransaction()) {
-            throw SqlExceptions.of(Condition.OTHER, "cannot roll back: the connection is in auto-commit mode");
-        }
-        abortCause = null;
-        end();
-        call(this, () -> {
-            session.rollback();
-            return true;
-        });
     }
 
     /**
@@ -329,64 +364,99 @@ public final class TransactionState {
     }
 
     /** Returns a number that identifies the current transaction on this connection. */
-    synchronized long transaction() {
-        return endedCount;
+    long transaction() {
+        lock.lock();
+        try {
+            return endedCount;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
      * Returns the number from which the next savepoint's SQL name is derived. Numbers restart in each transaction, so
      * that the same SQL strings recur and the database can reuse its prepared statements.
      */
-    synchronized int nextSavepoint() {
-        begunBySavepoint |= autoCommit && !session.inTransaction();
-        return ++savepoints;
+    int nextSavepoint() {
+        lock.lock();
+        try {
+            begunBySavepoint |= autoCommit && !session.inTransaction();
+            return ++savepoints;
+        } finally {
+            lock.unlock();
+        }
     }
 
-    synchronized boolean autoCommit() {
-        return autoCommit && !begunBySavepoint;
+    boolean autoCommit() {
+        lock.lock();
+        try {
+            return autoCommit && !begunBySavepoint;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Sets the auto-commit mode. Enabling it commits the open transaction. */
-    synchronized void autoCommit(boolean on) throws SQLException {
-        requireOpen();
-        if (on && !autoCommit() && (abortCause != null || session.inTransaction())) {
-            commit();
+    void autoCommit(boolean on) throws SQLException {
+        lock.lock();
+        try {
+            requireOpen();
+            if (on && !autoCommit() && (abortCause != null || session.inTransaction())) {
+                commit();
+            }
+            autoCommit = on;
+        } finally {
+            lock.unlock();
         }
-        autoCommit = on;
     }
 
     /**
      * Returns the settings, such as read-only mode and read consistency, with which this connection's next transaction
      * will begin.
      */
-    synchronized Transaction next() {
-        return next;
+    Transaction next() {
+        lock.lock();
+        try {
+            return next;
+        } finally {
+            lock.unlock();
+        }
     }
 
-    synchronized void next(Transaction transaction) throws SQLException {
-        requireOpen();
-        if (!transaction.equals(next) && session.inTransaction()) {
-            throw new SQLException(
-                    "cannot change transaction settings while a transaction is open; commit or roll back first",
-                    "25001");
+    void next(Transaction transaction) throws SQLException {
+        lock.lock();
+        try {
+            requireOpen();
+            if (!transaction.equals(next) && session.inTransaction()) {
+                throw new SQLException(
+                        "cannot change transaction settings while a transaction is open; commit or roll back first",
+                        "25001");
+            }
+            next = transaction;
+        } finally {
+            lock.unlock();
         }
-        next = transaction;
     }
 
-    synchronized boolean isValid(int timeoutMillis) {
-        if (closed()) {
-            return false;
+    boolean isValid(int timeoutMillis) {
+        lock.lock();
+        try {
+            if (closed()) {
+                return false;
+            }
+            boolean responsive = session.answers(timeoutMillis);
+            if (session.gaveUp()) {
+                var unused = closeIfBroken(connectionLost());
+                return false;
+            }
+            if (begun && abortCause == null && !session.inTransaction()) {
+                abortCause = new SessionException(
+                        Condition.CONFLICT, "the database no longer has this transaction open; nothing was committed");
+            }
+            return responsive;
+        } finally {
+            lock.unlock();
         }
-        boolean responsive = session.answers(timeoutMillis);
-        if (session.gaveUp()) {
-            var unused = closeIfBroken(connectionLost());
-            return false;
-        }
-        if (begun && abortCause == null && !session.inTransaction()) {
-            abortCause = new SessionException(
-                    Condition.CONFLICT, "the database no longer has this transaction open; nothing was committed");
-        }
-        return responsive;
     }
 
     /** Returns whether the application has closed the connection, or a call has reported that the connection is lost. */
