@@ -9,15 +9,20 @@ import io.quorlite.sofajraft.core.BallotBox;
 import io.quorlite.sofajraft.core.NodeImpl;
 import io.quorlite.sofajraft.entity.LogEntry;
 import io.quorlite.sofajraft.entity.Task;
+import io.quorlite.sofajraft.rpc.RpcUtils;
 import io.quorlite.sofajraft.storage.LogManager;
 import io.quorlite.sofajraft.storage.impl.LogManagerImpl;
 import io.quorlite.sofajraft.util.RepeatedTimer;
+import io.quorlite.sofajraft.util.ThreadPoolsFactory;
+import io.quorlite.sofajraft.util.Utils;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock.WriteLock;
 
@@ -54,9 +59,22 @@ record EngineInternals(NodeImpl node) {
             NEW_TASK.setAccessible(true);
             APPEND = NodeImpl.class.getDeclaredMethod("executeApplyingTasks", List.class);
             APPEND.setAccessible(true);
+            releaseIdleThreads(Utils.class, "CLOSURE_EXECUTOR");
+            releaseIdleThreads(RpcUtils.class, "RPC_CLOSURE_EXECUTOR");
+            releaseIdleThreads(
+                    Class.forName(ThreadPoolsFactory.class.getName() + "$GlobalThreadPoolHolder"), "INSTANCE");
         } catch (ReflectiveOperationException e) {
             throw incompatible(e);
         }
+    }
+
+    /** Lets the threads of a process-wide pool exit when idle, so that they do not keep an application's class loader alive after the last member has closed. */
+    private static void releaseIdleThreads(Class<?> owner, String name) throws ReflectiveOperationException {
+        var pool = (ThreadPoolExecutor) MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+                .findStaticVarHandle(owner, name, ThreadPoolExecutor.class)
+                .get();
+        pool.setKeepAliveTime(10, TimeUnit.SECONDS);
+        pool.allowCoreThreadTimeOut(true);
     }
 
     private static VarHandle field(Class<?> owner, String name, Class<?> type) {
