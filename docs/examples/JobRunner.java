@@ -1,6 +1,7 @@
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.HistoryRetention;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.locks.ElectedLeader;
 import io.quorlite.locks.Locks;
@@ -33,6 +34,7 @@ public class JobRunner {
                 Path.of("tls/ca.crt"), Path.of("tls", name + ".crt"), Path.of("tls", name + ".key"));
         DatastoreConfig.Builder config = DatastoreConfig.builder(Path.of("data", name))
                 .name(name)
+                .historyRetention(HistoryRetention.of(Duration.ofHours(1)))
                 .peerSecurity(new DatastoreConfig.PeerSecurity(identity));
         for (String member : MEMBERS) {
             config.peer(member, new PeerAddress("127.0.0.1", FIRST_PORT + MEMBERS.indexOf(member)));

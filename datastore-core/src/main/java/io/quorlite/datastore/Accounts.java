@@ -5,6 +5,7 @@ import io.quorlite.auth.AuthException;
 import io.quorlite.auth.AuthState;
 import io.quorlite.auth.Caller;
 import io.quorlite.auth.Permission;
+import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.members.ClusterVersion;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * {@link DatastoreException}. Thread-safe; no method blocks.
  */
 public final class Accounts {
+    private final Callbacks callbacks;
     private final Supplier<AuthState> auth;
     private final SystemRecords records;
     private final ClusterVersion version;
@@ -35,7 +37,9 @@ public final class Accounts {
             SystemRecords records,
             ClusterVersion version,
             SerialChanges changes,
-            Caller caller) {
+            Caller caller,
+            Callbacks callbacks) {
+        this.callbacks = callbacks;
         this.auth = auth;
         this.records = records;
         this.version = version;
@@ -48,10 +52,10 @@ public final class Accounts {
      * {@code root} role when it commits. Fails if the cluster version is below 0.2.
      */
     public CompletableFuture<Void> change(AuthChange change) {
-        return ExceptionMapper.translated(version.reaches(0, 2)
+        return callbacks.after(ExceptionMapper.translated(version.reaches(0, 2)
                 .thenCompose(reached -> reached
                         ? changes.submit(() -> attempt(change))
-                        : CompletableFuture.failedFuture(notFinalized())));
+                        : CompletableFuture.failedFuture(notFinalized()))));
     }
 
     /** Returns the error for a cluster below version 0.2, whose older members would not enforce permissions. */
@@ -77,17 +81,17 @@ public final class Accounts {
 
     /** Returns all users and roles, read linearizably. Requires the {@code root} role. */
     public CompletableFuture<AuthState> all() {
-        return read(now -> now.rights(caller).requireRoot(), now -> now);
+        return callbacks.after(read(now -> now.rights(caller).requireRoot(), now -> now));
     }
 
     /** Returns a user's roles, sorted by name. The caller must be that user or have the {@code root} role. */
     public CompletableFuture<List<String>> rolesOf(String user) {
-        return read(now -> requireRootOr(isCaller(user), now), now -> now.rolesOf(user));
+        return callbacks.after(read(now -> requireRootOr(isCaller(user), now), now -> now.rolesOf(user)));
     }
 
     /** Returns a role's permissions, sorted by key. The caller must have that role or the {@code root} role. */
     public CompletableFuture<List<Permission>> permissionsOf(String role) {
-        return read(now -> requireRootOr(hasCaller(role, now), now), now -> now.permissionsOf(role));
+        return callbacks.after(read(now -> requireRootOr(hasCaller(role, now), now), now -> now.permissionsOf(role)));
     }
 
     private void requireRootOr(boolean allowed, AuthState now) {

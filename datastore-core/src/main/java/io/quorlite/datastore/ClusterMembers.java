@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * The API for Raft membership changes, one member at a time.
  *
- * <p>Only the leader can make changes; on other members they fail. A change's future completes when the change is
+ * <p>Only the leader can make changes; on a follower they fail with {@link DatastoreException.Kind#MEMBERSHIP}, so prefer {@link Datastore#memberOrders}. A change's future completes when the change is
  * committed. A change that is currently unsafe, for example because too few reachable voters would remain, fails with
  * {@link DatastoreException.Kind#MEMBERSHIP} and has no effect. After any other failure, read the membership again to
  * find out whether the change took effect.

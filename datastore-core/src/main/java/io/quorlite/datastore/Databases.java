@@ -1,5 +1,6 @@
 package io.quorlite.datastore;
 
+import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.node.SqlParts;
 import io.quorlite.internal.sql.replication.SqlExports;
 import io.quorlite.internal.sql.routing.DatabaseCatalog;
@@ -21,12 +22,14 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Databases {
 
+    private final Callbacks callbacks;
     private final DatabaseCatalog catalog;
     private final DatabaseSessions sessions;
     private final ReplicaExportGuard exportGuard;
     private final SqlExports exports;
 
-    Databases(SqlParts sql) {
+    Databases(SqlParts sql, Callbacks callbacks) {
+        this.callbacks = callbacks;
         this.catalog = sql.catalog();
         this.sessions = sql.sessions();
         this.exportGuard = sql.exportCheck();
@@ -40,12 +43,12 @@ public final class Databases {
      * @throws IllegalArgumentException if the name is invalid
      */
     public CompletableFuture<Void> create(String name) {
-        return catalog.create(name);
+        return callbacks.after(catalog.create(name));
     }
 
     /** Deletes a database and all its data. Completes with false if there is no database with that name. */
     public CompletableFuture<Boolean> drop(String name) {
-        return catalog.drop(name);
+        return callbacks.after(catalog.drop(name));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.quorlite.backup.RestoreProgress;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.changes.ChangeFeed;
+import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.health.PrefixQuotas;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
@@ -20,6 +21,7 @@ import io.quorlite.internal.node.MemberNode;
 import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.sql.storage.EmbeddedNodes;
 import io.quorlite.internal.storage.sqlite.SqliteVersion;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.mvcc.KeyRange;
@@ -59,7 +61,7 @@ import java.util.function.Supplier;
  * }</pre>
  *
  * <p>Thread-safe. No method blocks except {@link #open}, {@link #close} and those that say so. Futures fail with a
- * {@link DatastoreException}. They complete on the store's threads, so dependent stages must not block.
+ * {@link DatastoreException}. They complete on the store's callback threads, where a dependent stage that blocks cannot stall the member.
  */
 public final class Datastore implements AutoCloseable {
     /**
@@ -69,21 +71,28 @@ public final class Datastore implements AutoCloseable {
     private static final Duration FINALIZE_TIMEOUT = Duration.ofSeconds(5);
 
     private final MemberNode node;
+    private final Callbacks callbacks;
+    private final SystemRecords records;
+    private final ClusterMembers membership;
     private final StoreClient hostClient;
     private final Logins logins;
     private final Databases databases;
     private final MemberOrders memberOrders;
 
     Datastore(MemberNode node) {
-        this(node, node.config().peerSecurity() != null);
+        this(node, node.config().peerSecurity() != null, Callbacks.DIRECT);
     }
 
-    private Datastore(MemberNode node, boolean peersUseTls) {
+    private Datastore(MemberNode node, boolean peersUseTls, Callbacks callbacks) {
         this.node = node;
-        this.hostClient = new StoreClient(node, Caller.HOST);
+        this.callbacks = callbacks;
+        this.records = callbacks.afterCallsOf(SystemRecords.class, node.records());
+        this.membership =
+                callbacks.afterCallsOf(ClusterMembers.class, node.group().membership());
+        this.hostClient = new StoreClient(node, Caller.HOST, callbacks);
         this.logins = new Logins(
-                node.state()::auth, node.records(), node.version(), node.log().proposer(), node.tokens());
-        this.databases = new Databases(node.sql());
+                node.state()::auth, node.records(), node.version(), node.log().proposer(), node.tokens(), callbacks);
+        this.databases = new Databases(node.sql(), callbacks);
         this.memberOrders = new MemberOrders(
                 node.replication(),
                 node.records(),
@@ -91,7 +100,8 @@ public final class Datastore implements AutoCloseable {
                 node.group().retries(),
                 node.identity().networked(),
                 peersUseTls,
-                node::terminated);
+                node::terminated,
+                callbacks);
     }
 
     /**
@@ -104,10 +114,10 @@ public final class Datastore implements AutoCloseable {
      * @throws IOException if the directory is in use, belongs to another member or cluster, or its contents are
      *     unreadable or corrupt
      * @throws IllegalArgumentException if the configuration is inconsistent
-     * @throws IllegalStateException if the sqlite-jdbc on the class path is older than 3.50
+     * @throws IllegalStateException if the class path has a version of sqlite-jdbc or gRPC that is too old
      */
     public static Datastore open(DatastoreConfig config) throws IOException {
-        return open(config, HostSettings.DEFAULT);
+        return open(config, HostSettings.DEFAULT).with(Callbacks.isolated(config.name()));
     }
 
     /**
@@ -116,6 +126,7 @@ public final class Datastore implements AutoCloseable {
      * @hidden
      */
     public static Datastore open(DatastoreConfig config, HostSettings host) throws IOException {
+        HeapBudget.requireValid();
         var port = host.peerPort();
         MemberNode node = MemberNode.open(
                 config,
@@ -123,7 +134,20 @@ public final class Datastore implements AutoCloseable {
                 MemberEnvironment.REAL);
         node.tokens().expireAfter(host.authTokenLifetime());
         EmbeddedNodes.add(node.sql().sessions());
-        return new Datastore(node, port == null ? config.peerSecurity() != null : port.usesTls());
+        return new Datastore(node, port == null ? config.peerSecurity() != null : port.usesTls(), Callbacks.DIRECT);
+    }
+
+    /**
+     * Returns a view of this member for Quorlite's own components, whose callbacks never block. This method is not API.
+     *
+     * @hidden
+     */
+    public Datastore direct() {
+        return with(Callbacks.DIRECT);
+    }
+
+    private Datastore with(Callbacks other) {
+        return new Datastore(node, memberOrders.isSecured(), other);
     }
 
     /**
@@ -159,6 +183,7 @@ public final class Datastore implements AutoCloseable {
      * @throws IllegalArgumentException if the first revision would not exceed {@code seen}, or would be too large
      */
     public static Backup restore(Path backup, DatastoreConfig config, long seen, long bumpRevision) throws IOException {
+        HeapBudget.requireValid();
         SqliteVersion.requireSupported();
         return BackupFiles.restore(backup, config.directory(), MemberNode.settings(config), seen, bumpRevision);
     }
@@ -202,7 +227,7 @@ public final class Datastore implements AutoCloseable {
      * own clients. Requests made directly on this class run as the embedding application, {@link Caller#HOST}.
      */
     public StoreClient client(Caller caller) {
-        return new StoreClient(node, caller);
+        return new StoreClient(node, caller, callbacks);
     }
 
     /** Returns the API with which a server authenticates its clients. */
@@ -248,6 +273,11 @@ public final class Datastore implements AutoCloseable {
      */
     public CompletableFuture<Long> compact(long revision, boolean physical) {
         return hostClient.compact(revision, physical);
+    }
+
+    /** Sets how much history automatic compaction retains while this member is the leader. The value is not persisted: a restart restores the configured retention. */
+    public void historyRetention(HistoryRetention retention) {
+        node.autoCompaction().retention(retention);
     }
 
     /** Opens a watch stream that delivers its messages to {@code sink}. */
@@ -297,7 +327,7 @@ public final class Datastore implements AutoCloseable {
      * Returns the system records: replicated cluster metadata, stored outside the key space and invisible to clients.
      */
     public SystemRecords system() {
-        return node.records();
+        return records;
     }
 
     /**
@@ -321,7 +351,7 @@ public final class Datastore implements AutoCloseable {
      * that it runs this release.
      */
     public CompletableFuture<Void> finalizeUpgrade() {
-        return ExceptionMapper.translated(node.versionKeeper().raise(FINALIZE_TIMEOUT));
+        return callbacks.after(ExceptionMapper.translated(node.versionKeeper().raise(FINALIZE_TIMEOUT)));
     }
 
     /** Returns the latest revision applied on this member. */
@@ -331,7 +361,7 @@ public final class Datastore implements AutoCloseable {
 
     /** Performs a linearizable read as a health check. Completes with the revision read, or fails with the reason. */
     public CompletableFuture<Long> checkLinearizable() {
-        return node.reads().check();
+        return callbacks.after(node.reads().check());
     }
 
     /**
@@ -340,7 +370,7 @@ public final class Datastore implements AutoCloseable {
      * have the same compact revision.
      */
     public CompletableFuture<HashResult> hash(long revision) {
-        return node.reads().hash(revision);
+        return callbacks.after(node.reads().hash(revision));
     }
 
     /** Returns this member's status, from local state only. */
@@ -424,7 +454,7 @@ public final class Datastore implements AutoCloseable {
 
     /** Returns the API for adding, promoting, demoting and removing members. Changes work only on the leader. */
     public ClusterMembers membership() {
-        return node.group().membership();
+        return membership;
     }
 
     /** Returns the API for membership changes that works on any member, by forwarding to the leader. */
@@ -468,7 +498,7 @@ public final class Datastore implements AutoCloseable {
      * has elapsed.
      */
     public CompletableFuture<Void> handOver(Duration longest) {
-        return node.group().handover().begin(longest);
+        return callbacks.after(node.group().handover().begin(longest));
     }
 
     /**
@@ -592,12 +622,12 @@ public final class Datastore implements AutoCloseable {
      * @param longest the time after which to stop, even if more space could be reclaimed
      */
     public CompletableFuture<DefragmentResult> defragment(Duration longest) {
-        return node.defragmentation().start(longest);
+        return callbacks.after(node.defragmentation().start(longest));
     }
 
     /** Compacts the Raft log now: records the applied index as a Raft snapshot, and discards old log entries. */
     public CompletableFuture<Void> compactLog() {
-        return node.log().compact();
+        return callbacks.after(node.log().compact());
     }
 
     /**
@@ -606,7 +636,7 @@ public final class Datastore implements AutoCloseable {
      * member is not the leader or the target is unreachable.
      */
     public CompletableFuture<Void> transferLeadership(long memberId) {
-        return ExceptionMapper.translated(node.replication().transferLeadership(memberId));
+        return callbacks.after(ExceptionMapper.translated(node.replication().transferLeadership(memberId)));
     }
 
     /**
@@ -615,7 +645,7 @@ public final class Datastore implements AutoCloseable {
      * member was removed from its cluster.
      */
     public CompletableFuture<Void> terminated() {
-        return node.terminated();
+        return callbacks.after(node.terminated());
     }
 
     /**
@@ -623,8 +653,7 @@ public final class Datastore implements AutoCloseable {
      * seconds unless the disk hangs. Idempotent. An interrupt does not abort it, and the thread's interrupt status is
      * preserved.
      *
-     * <p>If called from a callback of a write's future or of {@link #terminated}, this method may return before closing
-     * has finished, because closing has to wait for the callback's thread.
+     * <p>A callback may call this method.
      *
      * @throws DatastoreException if disk I/O has not finished after one minute; the directory stays locked until it
      *     does
@@ -632,6 +661,10 @@ public final class Datastore implements AutoCloseable {
     @Override
     public void close() {
         EmbeddedNodes.remove(node.sql().sessions());
-        node.close();
+        try {
+            node.close();
+        } finally {
+            callbacks.finish();
+        }
     }
 }

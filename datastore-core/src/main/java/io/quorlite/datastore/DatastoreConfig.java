@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *     automatic role management, or null to disable it
  * @param sqlQuotaBytes the limit on the total size of all SQL database files, or 0 for no limit
  * @param sqlOptions the SQL statement timeout, and the application's SQL functions and collations
+ * @param historyRetention the key history that automatic compaction retains
  */
 public record DatastoreConfig(
         Path directory,
@@ -74,7 +75,8 @@ public record DatastoreConfig(
         @Nullable PeerSecurity peerSecurity,
         @Nullable RoleTargets roleTargets,
         long sqlQuotaBytes,
-        SqlOptions sqlOptions) {
+        SqlOptions sqlOptions,
+        HistoryRetention historyRetention) {
 
     public DatastoreConfig {
         peers = List.copyOf(peers);
@@ -97,6 +99,58 @@ public record DatastoreConfig(
         if (sqlQuotaBytes < 0) {
             throw new IllegalArgumentException("sqlQuotaBytes must not be negative: " + sqlQuotaBytes);
         }
+    }
+
+    /** Creates a configuration without automatic compaction. */
+    public DatastoreConfig(
+            Path directory,
+            String name,
+            String clusterToken,
+            List<Member> peers,
+            PeerAddress peerListen,
+            List<String> clientUrls,
+            Duration electionTimeout,
+            Duration requestTimeout,
+            long quotaBytes,
+            int requestBytesMax,
+            int operationsMax,
+            int applyLagMax,
+            int readThreads,
+            long logSegmentBytes,
+            long logTailEntries,
+            long snapshotEntries,
+            Duration watchProgressInterval,
+            @Nullable PeerAddress peerAdvertise,
+            @Nullable Invitation invitation,
+            @Nullable PeerSecurity peerSecurity,
+            @Nullable RoleTargets roleTargets,
+            long sqlQuotaBytes,
+            SqlOptions sqlOptions) {
+        this(
+                directory,
+                name,
+                clusterToken,
+                peers,
+                peerListen,
+                clientUrls,
+                electionTimeout,
+                requestTimeout,
+                quotaBytes,
+                requestBytesMax,
+                operationsMax,
+                applyLagMax,
+                readThreads,
+                logSegmentBytes,
+                logTailEntries,
+                snapshotEntries,
+                watchProgressInterval,
+                peerAdvertise,
+                invitation,
+                peerSecurity,
+                roleTargets,
+                sqlQuotaBytes,
+                sqlOptions,
+                HistoryRetention.ALL);
     }
 
     /** Creates a configuration with {@link SqlOptions#DEFAULT}. */
@@ -263,6 +317,7 @@ public record DatastoreConfig(
         private @Nullable PeerSecurity peerSecurity;
         private @Nullable RoleTargets roleTargets;
         private long sqlQuotaBytes;
+        private HistoryRetention historyRetention = HistoryRetention.ALL;
         private Duration sqlStatementTimeout = SqlOptions.DEFAULT.statementTimeout();
         private final List<SqlOptions.Function> sqlFunctions = new ArrayList<>();
         private final List<SqlOptions.Collation> sqlCollations = new ArrayList<>();
@@ -326,6 +381,12 @@ public record DatastoreConfig(
         /** Sets the size limit of the key-value database, in bytes. Default: 8 GiB. */
         public Builder quotaBytes(long quotaBytes) {
             this.quotaBytes = quotaBytes;
+            return this;
+        }
+
+        /** Turns on automatic compaction, which a store that writes keys or takes locks needs unless the application compacts. The leader's value applies. Default: {@link HistoryRetention#ALL}. */
+        public Builder historyRetention(HistoryRetention historyRetention) {
+            this.historyRetention = historyRetention;
             return this;
         }
 
@@ -473,7 +534,8 @@ public record DatastoreConfig(
                     peerSecurity,
                     roleTargets,
                     sqlQuotaBytes,
-                    new SqlOptions(sqlStatementTimeout, sqlFunctions, sqlCollations));
+                    new SqlOptions(sqlStatementTimeout, sqlFunctions, sqlCollations),
+                    historyRetention);
         }
     }
 }

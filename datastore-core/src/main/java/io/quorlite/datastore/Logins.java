@@ -4,6 +4,7 @@ import io.quorlite.auth.AuthState;
 import io.quorlite.auth.AuthState.Credentials;
 import io.quorlite.auth.Caller;
 import io.quorlite.internal.command.Command;
+import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.state.AuthTokens;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@link DatastoreException}. Thread-safe; no method blocks.
  */
 public final class Logins {
+    private final Callbacks callbacks;
     private final Supplier<AuthState> auth;
     private final SystemRecords records;
     private final ClusterVersion version;
@@ -33,7 +35,9 @@ public final class Logins {
             SystemRecords records,
             ClusterVersion version,
             Proposer proposer,
-            AuthTokens tokens) {
+            AuthTokens tokens,
+            Callbacks callbacks) {
+        this.callbacks = callbacks;
         this.auth = auth;
         this.records = records;
         this.version = version;
@@ -48,8 +52,8 @@ public final class Logins {
 
     /** Returns the stored credentials against which to verify the password of {@code user}, read linearizably. */
     public CompletableFuture<Credentials> credentials(String user) {
-        return ExceptionMapper.translated(
-                records.sync().thenApply(synced -> auth.get().credentials(user)));
+        return callbacks.after(ExceptionMapper.translated(
+                records.sync().thenApply(synced -> auth.get().credentials(user))));
     }
 
     /**
@@ -60,13 +64,13 @@ public final class Logins {
      */
     public CompletableFuture<String> begin(String user, long revision) {
         boolean understood = areNeeded() || version.isAtLeast(0, 2);
-        return ExceptionMapper.translated(
+        return callbacks.after(ExceptionMapper.translated(
                 understood
                         ? propose(user, revision)
                         // Authentication looks disabled on this member, and the cluster may have members of release
                         // 0.1, which would stop at a login entry in the log. So first read the credentials
                         // linearizably: that read fails unless authentication is in fact enabled.
-                        : credentials(user).thenCompose(known -> propose(user, revision)));
+                        : credentials(user).thenCompose(known -> propose(user, revision))));
     }
 
     private CompletableFuture<String> propose(String user, long revision) {
@@ -86,9 +90,11 @@ public final class Logins {
      */
     public CompletableFuture<Optional<Caller>> find(String token) {
         Caller known = known(token);
-        return known != null
-                ? CompletableFuture.completedFuture(Optional.of(known))
-                : ExceptionMapper.translated(records.sync().thenApply(synced -> Optional.ofNullable(known(token))));
+        return callbacks.after(
+                known != null
+                        ? CompletableFuture.completedFuture(Optional.of(known))
+                        : ExceptionMapper.translated(
+                                records.sync().thenApply(synced -> Optional.ofNullable(known(token)))));
     }
 
     /**
@@ -114,8 +120,9 @@ public final class Logins {
      * applied all acknowledged changes.
      */
     public CompletableFuture<Void> reach(long revision) {
-        return auth.get().revision() >= revision
-                ? CompletableFuture.completedFuture(null)
-                : ExceptionMapper.translated(records.sync().thenAccept(synced -> {}));
+        return callbacks.after(
+                auth.get().revision() >= revision
+                        ? CompletableFuture.completedFuture(null)
+                        : ExceptionMapper.translated(records.sync().thenAccept(synced -> {})));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorlite.datastore;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.membership.ExpectedMembers;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberOrders {
     private static final int ATTEMPTS_MAX = 10;
 
+    private final Callbacks callbacks;
     private final Replication replication;
     private final SystemRecords records;
     private final ExpectedMembers expected;
@@ -60,7 +62,9 @@ public final class MemberOrders {
             LeaderRetries retries,
             boolean networked,
             boolean secured,
-            Supplier<CompletableFuture<Void>> terminated) {
+            Supplier<CompletableFuture<Void>> terminated,
+            Callbacks callbacks) {
+        this.callbacks = callbacks;
         this.replication = replication;
         this.records = records;
         this.expected = expected;
@@ -107,14 +111,14 @@ public final class MemberOrders {
         if (!networked) {
             return done(MemberOutcome.NO_NETWORK);
         }
-        return withExpectedMembers(ATTEMPTS_MAX, known -> {
+        return callbacks.after(withExpectedMembers(ATTEMPTS_MAX, known -> {
             if (isTaken(joiningMember.address(), joiningMember.id(), known)) {
                 return done(MemberOutcome.ADDRESS_TAKEN);
             }
             return known.members().size() >= ExpectedMembers.EXPECTED_MAX
                     ? done(MemberOutcome.TOO_MANY)
                     : replaced(known, joiningMember, joiningMember);
-        });
+        }));
     }
 
     /**
@@ -127,23 +131,23 @@ public final class MemberOrders {
 
     /** Removes a member like {@link #remove(long)}. With {@code force}, the removal may cost the cluster its quorum. */
     public CompletableFuture<MemberOutcome> remove(long memberId, boolean force) {
-        return withExpectedMembers(ATTEMPTS_MAX, known -> {
+        return callbacks.after(withExpectedMembers(ATTEMPTS_MAX, known -> {
             ExpectedMember joiningMember = find(memberId, known);
             return joiningMember == null
                     ? sendToLeader(MembershipRequest.of(Verb.REMOVE, memberId, force ? MembershipRequest.FORCE : ""))
                     : replaced(known, joiningMember, null);
-        });
+        }));
     }
 
     /**
      * Promotes a learner that has caught up to a voter. Automatic role management, if enabled, then keeps it a voter.
      */
     public CompletableFuture<MemberOutcome> promote(long memberId) {
-        return withExpectedMembers(
+        return callbacks.after(withExpectedMembers(
                 1,
                 known -> find(memberId, known) == null
                         ? sendToLeader(MembershipRequest.of(Verb.PROMOTE, memberId))
-                        : done(MemberOutcome.NOT_IN_SYNC));
+                        : done(MemberOutcome.NOT_IN_SYNC)));
     }
 
     /**
@@ -153,19 +157,20 @@ public final class MemberOrders {
      * @param force whether the demotion may cost the cluster its quorum
      */
     public CompletableFuture<MemberOutcome> demote(long memberId, boolean force) {
-        return sendToLeader(MembershipRequest.of(Verb.DEMOTE, memberId, force ? MembershipRequest.FORCE : ""));
+        return callbacks.after(
+                sendToLeader(MembershipRequest.of(Verb.DEMOTE, memberId, force ? MembershipRequest.FORCE : "")));
     }
 
     /** Makes a voter the leader, or any other voter if {@code memberId} is 0. The leader must run release 0.4 or later. */
     public CompletableFuture<Void> transferLeadership(long memberId) {
         String from = Long.toString(replication.status().leaderId());
-        return poll(MembershipRequest.of(Verb.TRANSFER, memberId, from), new AtomicBoolean())
+        return callbacks.after(poll(MembershipRequest.of(Verb.TRANSFER, memberId, from), new AtomicBoolean())
                 .thenAccept(response -> {
                     if (MembershipRequest.outcome(response) != MemberOutcome.DONE) {
                         String[] failure = MembershipRequest.reason(response).split(" ", 2);
                         throw new DatastoreException(Kind.valueOf(failure[0]), failure[1]);
                     }
-                });
+                }));
     }
 
     /**
@@ -174,14 +179,14 @@ public final class MemberOrders {
      * The leader must run release 0.4 or later.
      */
     public CompletableFuture<Optional<String>> refusal(QuorumGuard.Action action, long memberId) {
-        return poll(MembershipRequest.of(Verb.CHECK, memberId, action.name()), new AtomicBoolean())
+        return callbacks.after(poll(MembershipRequest.of(Verb.CHECK, memberId, action.name()), new AtomicBoolean())
                 .thenApply(response ->
-                        Optional.of(MembershipRequest.reason(response)).filter(text -> !text.isEmpty()));
+                        Optional.of(MembershipRequest.reason(response)).filter(text -> !text.isEmpty())));
     }
 
     /** Changes a member's peer address. A member that starts at a new address also announces that address itself. */
     public CompletableFuture<MemberOutcome> move(long memberId, PeerAddress address) {
-        return withExpectedMembers(ATTEMPTS_MAX, known -> {
+        return callbacks.after(withExpectedMembers(ATTEMPTS_MAX, known -> {
             if (isTaken(address, memberId, known)) {
                 return done(MemberOutcome.ADDRESS_TAKEN);
             }
@@ -189,7 +194,7 @@ public final class MemberOrders {
             return joiningMember == null
                     ? sendToLeader(MembershipRequest.of(Verb.MOVE, memberId, address.toString()))
                     : replaced(known, joiningMember, new ExpectedMember(memberId, address, joiningMember.learner()));
-        });
+        }));
     }
 
     private static CompletableFuture<MemberOutcome> done(MemberOutcome outcome) {

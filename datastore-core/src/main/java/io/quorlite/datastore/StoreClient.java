@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import io.quorlite.auth.AuthException;
 import io.quorlite.auth.Caller;
 import io.quorlite.auth.Rights;
+import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.watch.CallerWatches;
 import io.quorlite.internal.node.MemberNode;
@@ -24,10 +25,12 @@ import java.util.function.Supplier;
  * lacks permission. Cheap to create. Thread-safe; no method blocks.
  */
 public final class StoreClient {
+    private final Callbacks callbacks;
     private final MemberNode node;
     private final Caller caller;
 
-    StoreClient(MemberNode node, Caller caller) {
+    StoreClient(MemberNode node, Caller caller, Callbacks callbacks) {
+        this.callbacks = callbacks;
         this.node = node;
         this.caller = caller;
     }
@@ -46,33 +49,35 @@ public final class StoreClient {
 
     /** Returns the API for administering users and roles on behalf of the caller. */
     public Accounts accounts() {
-        return new Accounts(node.state()::auth, node.records(), node.version(), node.accountChanges(), caller);
+        return new Accounts(
+                node.state()::auth, node.records(), node.version(), node.accountChanges(), caller, callbacks);
     }
 
     public CompletableFuture<OpResult.Put> put(Op.Put put) {
-        return node.writes().put(put, caller);
+        return callbacks.after(node.writes().put(put, caller));
     }
 
     public CompletableFuture<OpResult.DeleteRange> delete(Op.DeleteRange delete) {
-        return node.writes().delete(delete, caller);
+        return callbacks.after(node.writes().delete(delete, caller));
     }
 
     public CompletableFuture<TxnResult> txn(Txn txn, ReadLevel level) {
-        return txn.isReadOnly()
-                ? node.reads().txn(txn, node.config().operationsMax(), level, caller)
-                : node.writes().txn(txn, caller);
+        return callbacks.after(
+                txn.isReadOnly()
+                        ? node.reads().txn(txn, node.config().operationsMax(), level, caller)
+                        : node.writes().txn(txn, caller));
     }
 
     public CompletableFuture<RangeResult> range(Op.Range range, ReadLevel level) {
-        return node.reads().range(range, level, caller);
+        return callbacks.after(node.reads().range(range, level, caller));
     }
 
     public <T> CompletableFuture<T> range(Op.Range range, ReadLevel level, Supplier<RangeSink<T>> sinks) {
-        return node.reads().range(range, level, sinks, caller);
+        return callbacks.after(node.reads().range(range, level, sinks, caller));
     }
 
     public CompletableFuture<Long> compact(long revision, boolean physical) {
-        return node.writes().compact(revision, physical, caller);
+        return callbacks.after(node.writes().compact(revision, physical, caller));
     }
 
     /**
@@ -81,13 +86,13 @@ public final class StoreClient {
      * get a compaction error. Needs the root role and cluster version 0.4.
      */
     public CompletableFuture<Long> raiseRevision(long revision) {
-        return ExceptionMapper.translated(node.version()
+        return callbacks.after(ExceptionMapper.translated(node.version()
                 .reaches(0, 4)
                 .thenCompose(supported -> supported
                         ? node.writes().raiseRevision(revision, caller)
                         : CompletableFuture.failedFuture(new DatastoreException(
                                 DatastoreException.Kind.MEMBERSHIP,
-                                "raising the revision needs cluster version 0.4; finalize the upgrade first"))));
+                                "raising the revision needs cluster version 0.4; finalize the upgrade first")))));
     }
 
     /**
@@ -95,29 +100,31 @@ public final class StoreClient {
      * {@link WatchSink#denied}.
      */
     public WatchStream watch(WatchSink sink) {
-        return caller instanceof Caller.Host
-                ? node.hub().open(sink)
-                : node.hub().open(sink, new CallerWatches(caller, node.state()::auth));
+        return callbacks.watch(
+                sink,
+                inlet -> caller instanceof Caller.Host
+                        ? node.hub().open(inlet)
+                        : node.hub().open(inlet, new CallerWatches(caller, node.state()::auth)));
     }
 
     public CompletableFuture<LeaseStatus> grantLease(long id, long ttlSeconds) {
-        return node.writes().grantLease(id, ttlSeconds, caller);
+        return callbacks.after(node.writes().grantLease(id, ttlSeconds, caller));
     }
 
     public CompletableFuture<Long> revokeLease(long id) {
-        return node.writes().revokeLease(id, caller);
+        return callbacks.after(node.writes().revokeLease(id, caller));
     }
 
     public CompletableFuture<Long> keepLeaseAlive(long id) {
-        return node.leases().renew(id, caller);
+        return callbacks.after(node.leases().renew(id, caller));
     }
 
     public CompletableFuture<LeaseStatus> leaseTimeToLive(long id, boolean keys) {
-        return node.leases().timeToLive(id, keys, caller);
+        return callbacks.after(node.leases().timeToLive(id, keys, caller));
     }
 
     public CompletableFuture<List<Long>> leases() {
-        return node.leases().all(caller);
+        return callbacks.after(node.leases().all(caller));
     }
 
     /**
@@ -125,6 +132,6 @@ public final class StoreClient {
      * other members sort by id.
      */
     public CompletableFuture<List<Long>> leasesByExpiry() {
-        return node.leases().allByExpiry(caller);
+        return callbacks.after(node.leases().allByExpiry(caller));
     }
 }

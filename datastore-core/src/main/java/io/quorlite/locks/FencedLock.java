@@ -63,7 +63,7 @@ public sealed class FencedLock implements AutoCloseable permits ElectedLeader {
 
     /**
      * Executes {@code operations} in one transaction, on the condition {@link #guard}. Use {@link Op.Nested} for further
-     * conditions. Does not block, and completes on the store's threads.
+     * conditions. Does not block.
      *
      * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND}, and changes nothing, if the lock is lost or released.
      * Other failures are those of any transaction.

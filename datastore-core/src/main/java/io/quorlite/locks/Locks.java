@@ -24,7 +24,7 @@ import java.util.function.BiFunction;
  * <p>Each lock and each candidate has a lease of its own. Its {@code ttl} is the longest time for which a crashed holder
  * blocks the others, plus any Raft election. The TTL is rounded up to whole seconds and to the store's minimum.
  *
- * <p>Every method except {@link #leader} blocks, so do not call it on the store's threads. A blocking method throws a
+ * <p>Every method except {@link #leader} blocks. A blocking method throws a
  * {@link DatastoreException} if a request fails or the lease is lost during the wait. The caller then holds nothing,
  * whatever the exception's kind, and may retry. An empty name, or a TTL that is not positive, causes an
  * {@link IllegalArgumentException}.
@@ -33,14 +33,16 @@ public final class Locks {
     private static final long NO_TIMEOUT = Long.MAX_VALUE;
 
     private final StoreClient store;
+    private final StoreClient application;
 
-    private Locks(StoreClient store) {
+    private Locks(StoreClient store, StoreClient application) {
+        this.application = application;
         this.store = store;
     }
 
     /** Returns the locks and elections of {@code store}, accessed as the embedding application. */
     public static Locks of(Datastore store) {
-        return new Locks(store.client(Caller.HOST));
+        return new Locks(store.direct().client(Caller.HOST), store.client(Caller.HOST));
     }
 
     /** Grants a lease that is renewed until it is closed or lost. */
@@ -77,7 +79,7 @@ public final class Locks {
      * @param value the value that {@link #leader} returns while this candidate leads
      */
     public ElectedLeader campaign(String name, Duration ttl, Bytes value) throws InterruptedException {
-        return acquire(name, value, ttl, NO_TIMEOUT, (lease, entry) -> new ElectedLeader(store, lease, entry))
+        return acquire(name, value, ttl, NO_TIMEOUT, (lease, entry) -> new ElectedLeader(application, lease, entry))
                 .orElseThrow();
     }
 
@@ -86,14 +88,16 @@ public final class Locks {
      * create revision is the fencing token. Completes with empty if there is no candidate.
      */
     public CompletableFuture<Optional<KeyValue>> leader(String name) {
-        return queue(name).first(0).thenApply(found -> found.kvs().stream().findFirst());
+        return queue(application, name)
+                .first(0)
+                .thenApply(found -> found.kvs().stream().findFirst());
     }
 
     private FencedLock fencedLock(RenewingLease lease, QueueEntry entry) {
-        return new FencedLock(store, lease, entry);
+        return new FencedLock(application, lease, entry);
     }
 
-    private WaitQueue queue(String name) {
+    private static WaitQueue queue(StoreClient store, String name) {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("the name of a lock or election must not be empty");
         }
@@ -107,7 +111,7 @@ public final class Locks {
     private <T> Optional<T> acquire(
             String name, Bytes value, Duration ttl, long timeoutNanos, BiFunction<RenewingLease, QueueEntry, T> holder)
             throws InterruptedException {
-        WaitQueue queue = queue(name);
+        WaitQueue queue = queue(store, name);
         RenewingLease lease = lease(ttl);
         try {
             Waiter.Acquired acquired = awaitFirst(queue, lease, value, timeoutNanos);

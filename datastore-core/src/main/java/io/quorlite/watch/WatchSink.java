@@ -2,7 +2,7 @@ package io.quorlite.watch;
 
 /**
  * Receives the messages of one watch stream, in order. Its methods may be called from any thread, but never
- * concurrently. Implementations must queue messages instead of blocking.
+ * concurrently. A method that blocks delays only this stream, whose watches later catch up from the history.
  */
 public interface WatchSink {
     /**

@@ -7,6 +7,7 @@ import io.quorlite.auth.AuthState;
 import io.quorlite.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.Proposal;
+import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.kv.proposal.AuthenticatedProposer;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.proposal.SystemCalls;
@@ -53,7 +54,8 @@ class AuthenticatedProposerTest {
                 records,
                 new ClusterVersion(records, Release.FIRST),
                 proposer,
-                new AuthTokens(() -> 0));
+                new AuthTokens(() -> 0),
+                Callbacks.DIRECT);
 
         var login = logins.begin("alice", 1);
         replication.takeBarrier().complete(0L);

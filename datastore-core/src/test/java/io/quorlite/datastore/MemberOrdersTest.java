@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.proposal.SystemCalls;
 import io.quorlite.internal.kv.read.AppliedBarriers;
@@ -34,7 +35,8 @@ class MemberOrdersTest {
             attempts,
             true,
             false,
-            () -> terminated);
+            () -> terminated,
+            Callbacks.DIRECT);
 
     private CompletableFuture<MemberOutcome> sent(CompletableFuture<MemberOutcome> order) {
         replication.takeBarrier().complete(0L);

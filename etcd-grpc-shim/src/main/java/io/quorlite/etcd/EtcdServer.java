@@ -2,9 +2,11 @@ package io.quorlite.etcd;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.etcd.internal.EtcdServices;
+import io.quorlite.etcd.internal.ProtobufVersion;
 import io.quorlite.etcd.internal.ServerHostSettings;
 import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.internal.support.NettyVersion;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.server.internal.flow.ReachedLimits;
@@ -53,7 +55,9 @@ public final class EtcdServer implements AutoCloseable {
      * @throws IOException if an address cannot be bound; the message names the address
      */
     public static EtcdServer start(Datastore store, EtcdServerConfig config) throws IOException {
-        return start(store, config, ServerHostSettings.DEFAULT);
+        ProtobufVersion.requireSupported();
+        NettyVersion.requireSupported();
+        return start(store.direct(), config, ServerHostSettings.DEFAULT);
     }
 
     /**

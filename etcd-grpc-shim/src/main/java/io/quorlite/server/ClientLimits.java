@@ -2,6 +2,7 @@ package io.quorlite.server;
 
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.server.internal.metrics.Descriptors;
 
 /**
@@ -53,7 +54,7 @@ public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesM
      * Returns the default limits for this process's current resources. Call it after the store has opened its files.
      */
     public static ClientLimits ofThisProcess() {
-        return of(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), Descriptors.ofThisProcess());
+        return of(HeapBudget.bytes(), PlatformDependent.maxDirectMemory(), Descriptors.ofThisProcess());
     }
 
     /**

@@ -120,6 +120,6 @@ public final class IndexQuota {
                 + quota.bytes() + " bytes"
                 + (smallestHeap.equals(heap) ? "" : ", the limit of another member with a smaller heap")
                 + "; delete keys, compact, write one key and compact again (to free the keys deleted last), or restart"
-                + " each member with a heap of " + HeapLimits.heapFor(used) + " or more";
+                + " each member with a heap of " + HeapLimits.heapFor(used) + " or more; " + Quota.COMPACTION_ADVICE;
     }
 }

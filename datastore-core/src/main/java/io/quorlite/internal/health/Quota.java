@@ -2,6 +2,10 @@ package io.quorlite.internal.health;
 
 /** A size limit at which a member rejects writes that add data. It can be changed at run time. Thread-safe. */
 public final class Quota {
+    /** The advice for a store that fills up with its history. */
+    public static final String COMPACTION_ADVICE =
+            "to compact automatically, set compaction.retention, or historyRetention in an embedded store's DatastoreConfig";
+
     /**
      * The divisor of the quota that gives the cap on {@code rejectedGrowth}, the remembered size of a rejected write.
      * The quota alarm stays active until a write of that size would fit, so without the cap one huge write could keep

@@ -41,6 +41,7 @@ import io.quorlite.internal.storage.sqlite.StoppedDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -123,8 +124,7 @@ public final class SqliteStore implements Store {
      * The size of the {@link RowCache}: 32 MiB, enough for a Kubernetes control plane's working set, but at most 1/16
      * of the heap.
      */
-    private static final long ROW_CACHE_BYTES =
-            Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long ROW_CACHE_BYTES = Math.min(32L << 20, HeapBudget.bytes() / 16);
 
     private final SqliteDatabase<HistoryRowReader> database;
     private final KeyIndex index;

@@ -1,9 +1,11 @@
 package io.quorlite.internal.memory;
 
+import io.quorlite.jdbc.session.internal.HeapBudget;
+
 /**
  * The limits that follow from a member's maximum heap. {@code docs/reference/limits.md} lists them.
  *
- * @param heapBytes the JVM's maximum heap
+ * @param heapBytes the JVM's maximum heap, or the application's {@link HeapBudget}
  */
 public record HeapLimits(long heapBytes) {
     /**
@@ -38,7 +40,7 @@ public record HeapLimits(long heapBytes) {
     private static final long REQUEST_BYTES_MAX = 32L << 20;
 
     public static HeapLimits ofThisProcess() {
-        return new HeapLimits(Runtime.getRuntime().maxMemory());
+        return new HeapLimits(HeapBudget.bytes());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorlite.internal.node;
 
+import io.quorlite.auth.Caller;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreStatus;
@@ -28,6 +29,7 @@ import io.quorlite.internal.kv.state.PeriodicFlush;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kv.watch.StoreWatchHistory;
 import io.quorlite.internal.kv.watch.WatchProgress;
+import io.quorlite.internal.kv.write.AutoCompaction;
 import io.quorlite.internal.kv.write.WritePath;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.membership.StoredVersion;
@@ -94,6 +96,7 @@ public final class MemberNode implements AutoCloseable {
     private final OperationMetrics operations = new OperationMetrics();
     private final ReadPath reads;
     private final WritePath writes;
+    private final AutoCompaction autoCompaction;
     private final BackupParts backups;
     private final SqlParts sql;
     private final Integrity integrity;
@@ -216,8 +219,8 @@ public final class MemberNode implements AutoCloseable {
                 state.revision());
         this.progress = new WatchProgress(hub, threads.timer(), failure);
         this.sweep = new CompactionSweep(state, threads.maintenance(), environment.nanoClock(), failure);
-        this.defragmentation =
-                new Defragmentation(state, sweep, () -> health.disk().status().isFull(), threads.maintenance(), failure);
+        this.defragmentation = new Defragmentation(
+                state, sweep, () -> health.disk().status().isFull(), threads.maintenance(), failure);
         this.reads = new ReadPath(
                 state,
                 logParts.barriers(),
@@ -235,6 +238,12 @@ public final class MemberNode implements AutoCloseable {
                 config,
                 health,
                 nanoClock);
+        this.autoCompaction = new AutoCompaction(
+                state::position,
+                replication::isLeader,
+                revision -> writes.compact(revision, false, Caller.HOST),
+                nanoClock);
+        autoCompaction.retention(config.historyRetention());
         this.sql = SqlParts.of(
                 config, directory, state, logParts, records, version, health, threads, environment, failure);
         this.backups = BackupParts.of(
@@ -457,6 +466,10 @@ public final class MemberNode implements AutoCloseable {
 
     public WritePath writes() {
         return writes;
+    }
+
+    public AutoCompaction autoCompaction() {
+        return autoCompaction;
     }
 
     public BackupParts backups() {

@@ -9,6 +9,7 @@ import io.quorlite.internal.kv.lease.LeaseKeeper;
 import io.quorlite.internal.kv.proposal.LogParts;
 import io.quorlite.internal.kv.state.AuthTokens;
 import io.quorlite.internal.kv.state.PeriodicFlush;
+import io.quorlite.internal.kv.write.AutoCompaction;
 import io.quorlite.internal.membership.RoleKeeper;
 import io.quorlite.internal.membership.VersionKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
@@ -102,6 +103,7 @@ final class PeriodicMemberTasks {
         schedule.every(LeaderSessions.TICK_MILLIS, sql.leaderSessions()::tick);
         schedule.every(ABANDONED_RESTORE_MILLIS, node.backups().abandoned()::tick);
         schedule.every(PeriodicFlush.TICK_MILLIS, flush::tick);
+        schedule.every(AutoCompaction.TICK_MILLIS, node.autoCompaction()::tick);
         schedule.start(timer);
     }
 

@@ -10,6 +10,7 @@ import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.disk.Volume;
+import io.quorlite.internal.support.NettyVersion;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.Replication;
@@ -47,6 +48,9 @@ public final class RaftLog {
     public static Replication create(
             DatastoreConfig config, MemberIdentity identity, DataDirectory directory, @Nullable PeerPort port)
             throws IOException {
+        if (identity.networked()) {
+            NettyVersion.requireSupported();
+        }
         return new RaftReplication(
                 settings(config, identity, directory).port(port).build());
     }

@@ -1,5 +1,7 @@
 package io.quorlite.internal.watch;
 
+import io.quorlite.jdbc.session.internal.HeapBudget;
+
 /**
  * The limits on watches and on their catch-up reads, in which lagging watches read a batch of past events from the
  * history.
@@ -27,7 +29,7 @@ public record WatchLimits(
     private static final int WATCH_BYTES = 1 << 10;
 
     /** The default limits for this process's maximum heap size. */
-    public static final WatchLimits DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
+    public static final WatchLimits DEFAULT = ofHeap(HeapBudget.bytes());
 
     /**
      * Returns the default limits for a maximum heap of {@code heapBytes}. As in etcd, one read of past events for

@@ -37,6 +37,7 @@ import io.quorlite.agent.observe.tracing.Traces;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
+import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -126,7 +127,7 @@ final class Node implements AutoCloseable {
         Datastore store = register(
                 components,
                 frontEnd == null
-                        ? Datastore.open(datastore(settings, folder, security))
+                        ? Datastore.open(datastore(settings, folder, security), HostSettings.DEFAULT)
                         : frontEnd.openStore(settings.datastore()));
         StatusSource.publishStarting(store.membership());
         AgentLogging.setOrigin(settings.name(), NodeRecord.hex(store.status().clusterId()));
@@ -176,9 +177,9 @@ final class Node implements AutoCloseable {
                         folder.staging(),
                         () -> BackupSettings.of(shared.ofScheduledBackups(), settings.dataDirectory()),
                         () -> Security.exportCa(security, store)));
-        AutoCompaction compaction = register(components, AutoCompaction.start(store, HistoryRetention.ALL));
+
         shared.listen(effective -> {
-            compaction.retention(HistoryRetention.of(effective));
+            store.historyRetention(RetentionSettings.of(effective));
             backupScheduler.reload();
         });
         NodeRecord known =

@@ -127,7 +127,7 @@ public record NodeSettings(
         config.logLevel(); // called only for validation
         config.isLogStructured();
         TraceSettings.of(config);
-        HistoryRetention.of(config);
+        RetentionSettings.of(config);
         UsageSettings.of(config);
         // called only for validation
         var unusedScheduled = BackupSettings.of(config, dataDirectory);

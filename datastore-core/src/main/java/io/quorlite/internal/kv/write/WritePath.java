@@ -8,6 +8,7 @@ import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.health.HealthParts;
+import io.quorlite.internal.health.Quota;
 import io.quorlite.internal.kv.proposal.AuthenticatedProposer;
 import io.quorlite.internal.kv.proposal.CommandCost;
 import io.quorlite.internal.kv.proposal.LogParts;
@@ -285,7 +286,8 @@ public final class WritePath {
         if (!health.quota().admits(state.size().inUseBytes(), growth)) {
             return new DatastoreException(
                     Kind.NO_SPACE,
-                    "the database has reached its quota of " + health.quota().bytes() + " bytes");
+                    "the database has reached its quota of " + health.quota().bytes() + " bytes; "
+                            + Quota.COMPACTION_ADVICE);
         }
         StorePosition position = state.position();
         DatastoreException heapError =

@@ -1,6 +1,7 @@
 package io.quorlite.internal.membership.group;
 
 import io.quorlite.datastore.ClusterMembers;
+import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.membership.FormerMembers;
@@ -10,6 +11,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.roles.QuorumGuard;
 import java.time.Duration;
 import java.util.List;
@@ -135,6 +137,13 @@ final class GroupMembers implements ClusterMembers {
      * management.
      */
     private CompletableFuture<Void> change(MemberChange change) {
+        ReplicationStatus status = replication.status();
+        if (status.leaderId() != 0 && status.leaderId() != status.memberId() && !retries.isStopped()) {
+            return CompletableFuture.failedFuture(new DatastoreException(
+                    Kind.MEMBERSHIP,
+                    "only the leader, " + view.nameOf(status.leaderId())
+                            + ", can make this change; use memberOrders(), which works on every member"));
+        }
         return retries.call(() -> replication.changeMember(change), Set.of(Kind.OVERLOADED));
     }
 }

@@ -191,11 +191,12 @@ public final class MembershipRequestHandler {
         return !progress.copying() && progress.silentMillis() <= TimeUnit.SECONDS.toMillis(3);
     }
 
-    private static CompletableFuture<MemberOutcome> outcome(Throwable failure, MemberOutcome refused) {
+    private CompletableFuture<MemberOutcome> outcome(Throwable failure, MemberOutcome refused) {
         if (failure == null) {
             return CompletableFuture.completedFuture(MemberOutcome.DONE);
         }
         return ExceptionMapper.of(failure).kind() == Kind.MEMBERSHIP
+                        && replication.status().isLeader()
                 ? CompletableFuture.completedFuture(refused)
                 : CompletableFuture.failedFuture(failure);
     }

@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.common;
 
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,8 +26,7 @@ final class ResourceWatchdog {
      * The limit on the native memory that all running SQL statements may allocate together: half the maximum heap size,
      * but between 256 MiB and 1 GiB.
      */
-    static final long NATIVE_BYTES_MAX =
-            Math.max(256L << 20, Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 2));
+    static final long NATIVE_BYTES_MAX = Math.max(256L << 20, Math.min(1L << 30, HeapBudget.bytes() / 2));
 
     static final ResourceWatchdog OF_PROCESS = new ResourceWatchdog();
 

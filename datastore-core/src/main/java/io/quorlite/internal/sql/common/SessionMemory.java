@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.common;
 
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -10,8 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class SessionMemory {
     /** The default limit: a quarter of the maximum heap, shared by all members that run in this JVM. */
-    public static final SessionMemory OF_PROCESS =
-            new SessionMemory(Runtime.getRuntime().maxMemory() / 4);
+    public static final SessionMemory OF_PROCESS = new SessionMemory(HeapBudget.bytes() / 4);
 
     /**
      * The heap that each session may use without counting against the shared limit, so that small statements always

@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.function;
 
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.StatementLimits;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +25,7 @@ import org.sqlite.SQLiteException;
  */
 public final class CollationGuard {
     /** The limit on the heap that the comparisons of all running statements in this process retain. */
-    private static final long RETAINED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+    private static final long RETAINED_BYTES_MAX = HeapBudget.bytes() / 4;
 
     private static final AtomicLong RETAINED_IN_PROCESS = new AtomicLong();
 

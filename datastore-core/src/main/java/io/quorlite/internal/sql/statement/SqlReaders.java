@@ -7,6 +7,7 @@ import io.quorlite.internal.storage.sqlite.ReadConnection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -47,8 +48,8 @@ public final class SqlReaders implements AutoCloseable {
      * connections do not count against each database's limit of {@link #MAX}. A read connection takes up to 1 MiB of
      * native memory and two file descriptors.
      */
-    private static final Semaphore TRANSACTIONS = new Semaphore((int)
-            Math.min(Math.min(1_000, Runtime.getRuntime().maxMemory() >> 19), ProcessUsage.descriptorsMax() / 16));
+    private static final Semaphore TRANSACTIONS = new Semaphore(
+            (int) Math.min(Math.min(1_000, HeapBudget.bytes() >> 19), ProcessUsage.descriptorsMax() / 16));
 
     /** The time at which a connection was borrowed, and the task that makes the borrower return it. */
     private record Loan(long sinceNanos, Runnable abort) {}

@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -20,8 +21,7 @@ final class UnappliedCommitGroups implements AutoCloseable {
     private static final Logger log = Loggers.getLogger(UnappliedCommitGroups.class);
 
     /** The maximum bytes of unapplied commit groups to keep in memory; further ones spill to disk. */
-    static final long MEMORY_BYTES_MAX =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+    static final long MEMORY_BYTES_MAX = Math.min(64L << 20, HeapBudget.bytes() / 16);
 
     /**
      * The maximum size of the file to which unapplied commit groups spill. If it is exceeded, all buffered groups are

@@ -9,6 +9,7 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.StatementExecutor;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -21,9 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionTranscript {
     /** The maximum size of the recorded SQL strings and parameters. A larger transaction cannot be replayed. */
-    private static final long BYTES_MAX = Math.max(
-            2 * OpenCommitGroup.BYTES_MAX,
-            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16));
+    private static final long BYTES_MAX =
+            Math.max(2 * OpenCommitGroup.BYTES_MAX, Math.min(16 << 20, HeapBudget.bytes() / 16));
 
     private static final int STATEMENT_OVERHEAD_BYTES = 64;
 

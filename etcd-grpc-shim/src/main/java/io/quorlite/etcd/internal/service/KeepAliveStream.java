@@ -6,6 +6,7 @@ import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.proto.rpc.LeaseKeepAliveRequest;
 import io.quorlite.etcd.proto.rpc.LeaseKeepAliveResponse;
 import io.quorlite.etcd.proto.rpc.ResponseHeader;
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.server.internal.grpc.UnaryReplies;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -23,7 +24,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     static final int RENEWALS_PER_STREAM_MAX = 2_048;
 
     /** The renewals in flight on all streams from which each stream gets only one: a 32nd of the heap at 1 KiB each. */
-    static final int RENEWALS_MAX = (int) Math.min(16_384, Runtime.getRuntime().maxMemory() / 32 >> 10);
+    static final int RENEWALS_MAX = (int) Math.min(16_384, HeapBudget.bytes() / 32 >> 10);
 
     private record Renewal(ResponseHeader header, long id, CompletableFuture<Long> ttlSeconds) {}
 

@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.time.Duration;
 
 /**
@@ -23,7 +24,7 @@ public record HostLimits(int sessionsMax, long bytesMax, Duration idle) {
 
     /** Returns limits derived from this JVM's maximum heap. Requests and responses may use an eighth of the heap. */
     public static HostLimits ofThisProcess() {
-        long heap = Runtime.getRuntime().maxMemory();
+        long heap = HeapBudget.bytes();
         long sessions = Math.max(SESSIONS_MIN, Math.min(SESSIONS_MAX, heap / SESSION_BYTES));
         return new HostLimits((int) sessions, heap / 8, Duration.ofMinutes(5));
     }

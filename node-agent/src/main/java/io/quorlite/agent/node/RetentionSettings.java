@@ -4,16 +4,15 @@ import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.agent.host.config.DurationText;
 import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.datastore.HistoryRetention;
 import java.time.Duration;
 
-/**
- * How much key history automatic compaction retains: either a duration or a number of revisions. If both are zero,
- * automatic compaction is off.
- */
-record HistoryRetention(Duration time, long revisions) {
-    static final HistoryRetention ALL = new HistoryRetention(Duration.ZERO, 0);
+/** Reads the settings of automatic compaction. Stateless. */
+final class RetentionSettings {
 
     private static final Duration TIME_MAX = Duration.ofDays(366);
+
+    private RetentionSettings() {}
 
     /**
      * Reads the retention from a configuration.

@@ -1,5 +1,6 @@
-package io.quorlite.agent.node;
+package io.quorlite.internal.kv.write;
 
+import io.quorlite.datastore.HistoryRetention;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,8 @@
-package io.quorlite.agent.node;
+package io.quorlite.internal.kv.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.HistoryRetention;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
