@@ -22,6 +22,7 @@
     <module>datastore-core</module>
     <module>datastore-testkit</module>
     <module>etcd-grpc-shim</module>
+    <module>quorlite-node</module>
     <module>node-agent</module>
   </modules>
 
@@ -91,6 +92,8 @@
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>node-agent</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>jepsen-style-tests</artifactId><version>${project.version}</version></dependency>

@@ -22,6 +22,7 @@
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-raft-engine</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -19,11 +19,7 @@
   </properties>
 
   <dependencies>
-    <dependency>
-      <groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId>
-      <!-- Only gRPC's StatusProto uses these classes, for error details that etcd's API does not have. -->
-      <exclusions><exclusion><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></exclusion></exclusions>
-    </dependency>
+    <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-node</artifactId></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -32,12 +28,7 @@
       <groupId>org.jline</groupId><artifactId>jline-reader</artifactId>
       <exclusions><exclusion><groupId>org.jline</groupId><artifactId>jline-native</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- the JDK has no public API for creating certificates or signing requests -->
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
-    <!-- backups: S3 as a target, compression and encryption -->
+    <!-- optional in quorlite-node -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>
       <exclusions>
@@ -53,11 +44,6 @@
         <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId></dependency>
-    <!-- the admin API is served by the same Netty as gRPC -->
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
   </dependencies>
@@ -142,6 +128,7 @@
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

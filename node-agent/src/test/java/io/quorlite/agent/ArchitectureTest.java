@@ -1,6 +1,5 @@
 package io.quorlite.agent;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -19,14 +18,16 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.Output;
-import io.quorlite.agent.support.http.Json;
+import io.quorlite.node.internal.support.http.Json;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Enforces the allowed dependencies between the agent's packages. */
-@AnalyzeClasses(packages = "io.quorlite.agent", importOptions = ImportOption.DoNotIncludeTests.class)
+/** Enforces the allowed dependencies between the packages of the agent and of the node library. */
+@AnalyzeClasses(
+        packages = {"io.quorlite.agent", "io.quorlite.node"},
+        importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-    /** The packages that each package may import, besides {@code support.error}, {@code support.progress} and {@code support.records}. A name includes its subpackages. */
+    /** The packages that each package may import, besides {@code support.error}, {@code support.progress} and {@code support.records}. A name includes its subpackages in both modules, and {@code node} also stands for the library's {@code runtime} and {@code setup}. */
     private static final String IMPORTS = """
             admin:              cluster.join cluster.pki cluster.settings cluster.token data.backup host.config observe.activity observe.tracing support.http support.kubernetes
             cluster.join:       cluster.pki cluster.token host.config support.http
@@ -68,9 +69,10 @@ class ArchitectureTest {
             String[] names = packages(line + " support.error support.progress support.records");
             noClasses()
                     .that()
-                    .resideInAPackage(names[0])
+                    .resideInAnyPackage(packages(line.substring(0, line.indexOf(':'))))
                     .should()
-                    .dependOnClassesThat(resideInAPackage("io.quorlite.agent..").and(resideOutsideOfPackages(names)))
+                    .dependOnClassesThat(resideInAnyPackage("io.quorlite.agent..", "io.quorlite.node..")
+                            .and(resideOutsideOfPackages(names)))
                     .check(classes);
         });
     }
@@ -82,6 +84,19 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.grpc..");
+
+    @ArchTest
+    static final ArchRule theLibraryLeavesTheProcessToItsHost = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.node..")
+            .should()
+            .accessTargetWhere(
+                    DescribedPredicate.describe(
+                            "the process or its log is controlled",
+                            access -> access.getTarget()
+                                    .getFullName()
+                                    .matches(
+                                            "java.lang.(System|Runtime).(exit|halt|gc|addShutdownHook).*|sun.misc.Signal.*|org.slf4j.LoggerFactory.*")));
 
     @ArchTest
     static final ArchRule commandsDoNotLog = noClasses()
@@ -123,7 +138,7 @@ class ArchitectureTest {
                             .noneMatch(type -> type.isEquivalentTo(Object.class)))));
 
     @ArchTest
-    static final ArchRule packagesAreFreeOfCycles = slices().matching("io.quorlite.agent.(**)")
+    static final ArchRule packagesAreFreeOfCycles = slices().matching("io.quorlite.(**)")
             .should()
             .beFreeOfCycles()
             // An error message can suggest any command, so the code that completes suggestions reads the list of
@@ -133,7 +148,7 @@ class ArchitectureTest {
     /** Classes that write only temporary files, caches or output for the user. */
     private static final String WRITE_NO_STATE = """
             WarmUpCommand InspectCommand DownloadedBackup SegmentDownloads StagedFile TimelineReplay SnapshotArchive
-            EtcdCommand HttpPeers TemporaryDirectory RunFiles FileReader SqliteFile TerminalPrompt HostChecks
+            EtcdCommand HttpPeers TemporaryDirectory RunFiles AgentHosting FileReader SqliteFile TerminalPrompt HostChecks
             Downloads Uploads UpgradeStateFile RotatingLog
             """;
 
@@ -170,7 +185,9 @@ class ArchitectureTest {
 
     private static String[] packages(String names) {
         return Stream.of(names.split("[: ]+"))
-                .map(name -> "io.quorlite.agent." + name + "..")
+                .flatMap(name -> name.equals("node") ? Stream.of(name, "runtime", "setup") : Stream.of(name))
+                .flatMap(name ->
+                        Stream.of("io.quorlite.agent." + name + "..", "io.quorlite.node.internal." + name + ".."))
                 .toArray(String[]::new);
     }
 }

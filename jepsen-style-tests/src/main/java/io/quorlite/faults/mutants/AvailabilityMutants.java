@@ -23,7 +23,7 @@ final class AvailabilityMutants {
                                 "register",
                                 skip(RAFT + "stall.StallMonitor", "tick"),
                                 Rewrite.advice(
-                                        "io.quorlite.agent.admin.status.ClusterSummary",
+                                        "io.quorlite.node.internal.admin.status.ClusterSummary",
                                         "serves",
                                         Skip.ReturningTrue.class))
                         .under("hung-disk-one", 30),

@@ -2,7 +2,7 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.help.ReferencePage;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.util.Map;
 import picocli.CommandLine.Command;
 

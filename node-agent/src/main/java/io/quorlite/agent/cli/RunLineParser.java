@@ -4,7 +4,7 @@ import io.quorlite.agent.cli.common.ErrorReporter;
 import io.quorlite.agent.cli.common.GlobalOptions;
 import io.quorlite.agent.cli.lifecycle.NodeRun;
 import io.quorlite.agent.cli.lifecycle.SettingsSource;
-import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.SettingKey;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

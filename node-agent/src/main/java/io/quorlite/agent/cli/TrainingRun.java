@@ -1,18 +1,18 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.cli.common.Colours;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.lifecycle.NodeRun;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.node.lifecycle.NodeSetup;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.agent.support.load.TrainingWorkload;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.setup.NodeSetup;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,10 +2,10 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.host.config.EtcdSettings;
-import io.quorlite.agent.host.config.Spelling;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.host.config.EtcdSettings;
+import io.quorlite.node.internal.host.config.Spelling;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

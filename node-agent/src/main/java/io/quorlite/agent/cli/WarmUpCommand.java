@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.load.TrainingWorkload;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

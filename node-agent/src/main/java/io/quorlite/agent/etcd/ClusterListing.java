@@ -1,11 +1,11 @@
 package io.quorlite.agent.etcd;
 
 import io.quorlite.agent.etcd.peer.PeerClient;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 
 import io.quorlite.agent.etcd.flags.EtcdUrl;
 import io.quorlite.agent.etcd.flags.FlagValues;
-import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.etcd;
 
 import io.quorlite.agent.etcd.peer.PeerRoutes.Reply;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.node.internal.support.http.Json;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,14 +10,14 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.LISTEN_METRICS_URLS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.LISTEN_PEER_URLS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.PEER_SKIP_CLIENT_SAN_VERIFICATION;
 
-import io.quorlite.agent.cluster.pki.IpLiteral;
 import io.quorlite.agent.etcd.flags.EtcdFlag;
 import io.quorlite.agent.etcd.flags.EtcdUrl;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.agent.etcd.tls.FileTls;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.cluster.pki.IpLiteral;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.server.internal.grpc.ClientListener;
 import io.quorlite.server.internal.grpc.ClientListener.Protocol;
 import io.quorlite.server.internal.grpc.ConnectionSecurity;

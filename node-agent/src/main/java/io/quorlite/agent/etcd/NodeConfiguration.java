@@ -18,14 +18,14 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERV
 
 import io.quorlite.agent.etcd.flags.EtcdFlag;
 import io.quorlite.agent.etcd.flags.FlagValues;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.host.config.Setting;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.node.NodeSettings;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.host.config.Setting;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.support.error.AgentException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

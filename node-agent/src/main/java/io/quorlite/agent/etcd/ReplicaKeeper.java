@@ -1,18 +1,18 @@
 package io.quorlite.agent.etcd;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.etcd.ClusterListing.Listed;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ErrorTranslator;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.MemberOrders;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.members.ExpectedMember;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationStatus;

@@ -1,12 +1,13 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.observe.logging.JsonLogLayout;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.DirectoryHolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,47 +57,9 @@ public final class BackgroundProcess {
         this.folder = folder;
     }
 
-    /**
-     * Returns the node's process: the one that the PID file names, if it is running and holds the data directory's
-     * lock. Otherwise returns empty.
-     */
+    /** Returns the agent's process, or empty if it is not running. */
     public Optional<ProcessHandle> process() throws IOException {
-        if (!Files.exists(folder.pid())) {
-            return Optional.empty();
-        }
-        try {
-            long pid = Long.parseLong(
-                    Files.readString(folder.pid(), StandardCharsets.ISO_8859_1).strip());
-            boolean holds = DirectoryHolder.isKnown() ? DirectoryHolder.holds(pid, folder.root()) : mayBeAgent(pid);
-            return ProcessHandle.of(pid).filter(process -> holds && isRunning(process));
-        } catch (NumberFormatException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** Returns whether the process is alive and not a zombie, which {@code isAlive} would still report as alive. */
-    private static boolean isRunning(ProcessHandle process) {
-        if (!process.isAlive()) {
-            return false;
-        }
-        try {
-            String stat = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "stat"));
-            return !stat.substring(stat.lastIndexOf(')') + 1).startsWith(" Z");
-        } catch (IOException e) {
-            return process.isAlive(); // not Linux, or the process has just exited
-        }
-    }
-
-    /**
-     * Returns whether the process's executable could be a node, that is, Java or node-agent. It guards against a stale
-     * PID file whose PID another program has reused, on hosts where {@code /proc/locks} cannot show who holds the data
-     * directory's lock.
-     */
-    private static boolean mayBeAgent(long pid) {
-        return ProcessHandle.of(pid)
-                .flatMap(process -> process.info().command())
-                .map(command -> command.contains("java") || command.contains("node-agent"))
-                .orElse(true);
+        return DirectoryHolder.agent(folder);
     }
 
     /**
@@ -296,7 +259,7 @@ public final class BackgroundProcess {
         process.destroy();
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         long nextCallbackNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
-        while (isRunning(process)) {
+        while (DirectoryHolder.isRunning(process)) {
             if (System.nanoTime() > deadlineNanos) {
                 return false;
             }

@@ -1,8 +1,8 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

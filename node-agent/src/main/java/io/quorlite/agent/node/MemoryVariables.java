@@ -1,8 +1,8 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

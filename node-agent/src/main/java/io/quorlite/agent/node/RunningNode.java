@@ -1,19 +1,24 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.routes.RunningConfiguration;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.MemoryProfile;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.agent.observe.logging.JdkLogBridge;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ErrorTranslator;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
-import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.LogQueue;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.routes.RunningConfiguration;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.MemoryProfile;
+import io.quorlite.node.internal.runtime.CorruptionAdvice;
+import io.quorlite.node.internal.runtime.FrontEnd;
+import io.quorlite.node.internal.runtime.Hosting;
+import io.quorlite.node.internal.runtime.Node;
+import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.runtime.StartRepair;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.server.internal.grpc.AuditLog;
@@ -107,41 +112,19 @@ public final class RunningNode {
                         owner));
         LOG.info("memory profile={}", MemoryProfile.current());
         AgentLogging.startQueueing();
+        Hosting hosting = new AgentHosting(settings, frontEnd == null);
         try {
-            Node node = start(folder, repair, () -> Node.start(settings, configuration, reloader, frontEnd));
+            Node node = repair.start(folder, () -> Node.start(settings, configuration, reloader, frontEnd, hosting));
             RunningNode running = new RunningNode(settings, node, out, frontEnd);
             HeapSizer.start(settings.electionTimeout());
             SighupHandler.on(() -> reload(running.node.configuration()));
             return running.run(() -> {
                 Configuration current = reloader.get();
-                return start(folder, repair, () -> Node.start(settingsOf.apply(current), current, reloader, frontEnd));
+                return repair.start(
+                        folder, () -> Node.start(settingsOf.apply(current), current, reloader, frontEnd, hosting));
             });
         } finally {
             LogQueue.flush(); // the caller may print an error, which must be the last line
-        }
-    }
-
-    private interface Starter {
-        Node start() throws IOException, InterruptedException;
-    }
-
-    /** Starts the node. If its files are corrupt, starts it once more as a new member of its cluster. */
-    private static Node start(DataFolder folder, StartRepair repair, Starter starter)
-            throws IOException, InterruptedException {
-        for (boolean first = true; ; first = false) {
-            try {
-                repair.beforeStart();
-                Node node = starter.start();
-                repair.started();
-                return node;
-            } catch (IOException | StorageException e) {
-                if (!CorruptionAdvice.isCorruption(e)) {
-                    throw e;
-                }
-                if (!first || !repair.replaceMember(ErrorTranslator.describe(e))) {
-                    throw CorruptionAdvice.explain(folder, e);
-                }
-            }
         }
     }
 
@@ -165,7 +148,7 @@ public final class RunningNode {
         }
     }
 
-    private ExitCode run(Starter starter) throws IOException, InterruptedException {
+    private ExitCode run(StartRepair.Starter starter) throws IOException, InterruptedException {
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopped), "stop"));
         try {

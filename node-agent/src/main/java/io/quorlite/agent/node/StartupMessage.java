@@ -1,7 +1,7 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
+import io.quorlite.node.internal.host.config.Sizes;
 
 /** Explains why a starting node does not serve clients yet. Stateless. */
 final class StartupMessage {

@@ -1,7 +1,4 @@
-/**
- * The node process: its data directory, the startup and shutdown order of its components, and running it in the
- * background.
- */
+/** The agent as the host of a node: its heap size, its signals, and running it in the background. */
 @NullMarked
 package io.quorlite.agent.node;
 

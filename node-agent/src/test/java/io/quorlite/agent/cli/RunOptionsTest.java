@@ -2,7 +2,7 @@ package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.node.internal.host.config.Sizes;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package io.quorlite.agent.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.runtime.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -54,18 +54,6 @@ final class BackgroundProcessTest {
             assertThat(background.process()).contains(ProcessHandle.current());
         }
         assertThat(background.process()).isEmpty();
-    }
-
-    @Test
-    void lockLineMatchesOnlyHolderOfSameFile() {
-        assertThat(DirectoryHolder.isLock("1: POSIX  ADVISORY  WRITE 4711 fe:00:99 0 EOF", 4711, ":99"))
-                .isTrue();
-        assertThat(DirectoryHolder.isLock("1: -> POSIX  ADVISORY  WRITE 4711 fe:00:99 0 EOF", 4711, ":99"))
-                .isFalse();
-        assertThat(DirectoryHolder.isLock("1: POSIX  ADVISORY  WRITE 4711 fe:00:199 0 EOF", 4711, ":99"))
-                .isFalse();
-        assertThat(DirectoryHolder.isLock("1: POSIX  ADVISORY  WRITE 471 fe:00:99 0 EOF", 4711, ":99"))
-                .isFalse();
     }
 
     @Test

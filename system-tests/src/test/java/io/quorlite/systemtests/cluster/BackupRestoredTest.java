@@ -2,12 +2,12 @@ package io.quorlite.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.data.backup.format.PackedBackup;
-import io.quorlite.agent.data.backup.format.Packing;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.node.internal.data.backup.format.PackedBackup;
+import io.quorlite.node.internal.data.backup.format.Packing;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.OpenWatch;

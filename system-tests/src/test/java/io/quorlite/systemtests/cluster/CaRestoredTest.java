@@ -3,11 +3,11 @@ package io.quorlite.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.cluster.pki.CertificateRole;
-import io.quorlite.agent.cluster.pki.Credentials;
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.cluster.pki.PkiDirectory;
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.node.internal.cluster.pki.CertificateRole;
+import io.quorlite.node.internal.cluster.pki.Credentials;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
+import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.PortProbe;

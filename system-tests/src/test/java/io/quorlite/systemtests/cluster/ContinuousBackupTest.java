@@ -3,11 +3,11 @@ package io.quorlite.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import io.quorlite.agent.data.backup.targets.BackupTarget;
-import io.quorlite.agent.data.backup.targets.BackupTargets;
-import io.quorlite.agent.data.backup.targets.S3Settings;
-import io.quorlite.agent.host.config.Configuration;
 import io.quorlite.faults.Waiting;
+import io.quorlite.node.internal.data.backup.targets.BackupTarget;
+import io.quorlite.node.internal.data.backup.targets.BackupTargets;
+import io.quorlite.node.internal.data.backup.targets.S3Settings;
+import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.EtcdClients;

@@ -3,12 +3,12 @@ package io.quorlite.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.cluster.pki.Credentials;
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.cluster.Commands;
 import io.quorlite.faults.cluster.WallClock;
+import io.quorlite.node.internal.cluster.pki.Credentials;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
+import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.ExternalCa;

@@ -2,9 +2,9 @@ package io.quorlite.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.faults.Waiting;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
+import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.OpenWatch;

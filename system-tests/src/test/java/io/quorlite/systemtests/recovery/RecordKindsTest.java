@@ -19,7 +19,7 @@ class RecordKindsTest {
     @Test
     void everyRecordNameInTheSourcesHasAKind() throws IOException {
         List<String> names = new ArrayList<>();
-        for (String module : List.of("datastore-core", "etcd-grpc-shim", "node-agent")) {
+        for (String module : List.of("datastore-core", "etcd-grpc-shim", "quorlite-node", "node-agent")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
                 for (Path file :
                         files.filter(each -> each.toString().endsWith(".java")).toList()) {

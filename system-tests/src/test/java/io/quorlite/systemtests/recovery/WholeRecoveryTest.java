@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.data.backup.format.PackedBackup;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.faults.Waiting;
@@ -14,6 +12,8 @@ import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.internal.system.RecordKind;
+import io.quorlite.node.internal.data.backup.format.PackedBackup;
+import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;

@@ -2,11 +2,11 @@ package io.quorlite.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.cluster.pki.Pem;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
 import io.quorlite.members.Release;
+import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.Diagnostics;

@@ -1,10 +1,10 @@
 package io.quorlite.agent.admin.operations;
 
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.routes.DatabaseRoutes;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

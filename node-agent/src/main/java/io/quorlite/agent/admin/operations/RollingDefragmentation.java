@@ -1,14 +1,14 @@
 package io.quorlite.agent.admin.operations;
 
-import io.quorlite.agent.admin.api.MemberStatus;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.routes.DefragRoute;
-import io.quorlite.agent.admin.routes.DefragRoute.DefragRequest;
-import io.quorlite.agent.admin.routes.DefragRoute.DefragResult;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.progress.ProgressListener;
+import io.quorlite.node.internal.admin.api.MemberStatus;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.routes.DefragRoute;
+import io.quorlite.node.internal.admin.routes.DefragRoute.DefragRequest;
+import io.quorlite.node.internal.admin.routes.DefragRoute.DefragResult;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

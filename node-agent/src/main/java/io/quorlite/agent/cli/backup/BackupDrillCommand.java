@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.data.backup.continuous.RestoreDrill;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.routes.ContinuousBackupRoutes;
+import io.quorlite.node.internal.data.backup.continuous.RestoreDrill;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 

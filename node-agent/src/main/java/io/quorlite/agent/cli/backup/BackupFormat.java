@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.admin.routes.BackupRoute;
-import io.quorlite.agent.data.backup.BackupCatalog;
+import io.quorlite.node.internal.admin.routes.BackupRoute;
+import io.quorlite.node.internal.data.backup.BackupCatalog;
 import java.util.Locale;
 
 /** The output formats of {@code backup create}. */

@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.data.backup.VerifiedFile;
-import io.quorlite.agent.support.http.Inlined;
 import io.quorlite.backup.Backup;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
+import io.quorlite.node.internal.data.backup.VerifiedFile;
+import io.quorlite.node.internal.support.http.Inlined;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,22 +1,22 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.data.backup.VerifiedFile;
 import io.quorlite.agent.data.restore.DecryptedFile;
 import io.quorlite.agent.data.restore.RecoverySequence;
 import io.quorlite.agent.data.restore.RunningRestore;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Inlined;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.data.backup.VerifiedFile;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.Inlined;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.TextTable;
@@ -10,11 +9,12 @@ import io.quorlite.agent.data.keys.NodeKeys;
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.data.restore.ChangeSummary;
 import io.quorlite.agent.data.restore.WholeComparison;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ErrorTranslator;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Inlined;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.Inlined;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -1,14 +1,14 @@
 package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.data.backup.BackupInputs;
 import io.quorlite.agent.data.restore.DatabasePlan;
 import io.quorlite.agent.data.restore.KeySelection;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.node.internal.data.backup.BackupInputs;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.KeyText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

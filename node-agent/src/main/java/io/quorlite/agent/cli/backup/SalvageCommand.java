@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.SuggestedCommands;
@@ -9,14 +8,15 @@ import io.quorlite.agent.data.restore.LossReport;
 import io.quorlite.agent.data.restore.RecoverySequence;
 import io.quorlite.agent.data.restore.SalvageRecovery;
 import io.quorlite.agent.data.restore.StoppedRestore;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.node.CorruptionAdvice;
 import io.quorlite.agent.node.lifecycle.NodeStart;
-import io.quorlite.agent.node.lifecycle.RestoredFolder;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.internal.salvage.Losses;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.CorruptionAdvice;
+import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.Member;
 import java.nio.file.Files;
 import java.time.Duration;

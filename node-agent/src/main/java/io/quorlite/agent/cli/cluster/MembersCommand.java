@@ -1,13 +1,13 @@
 package io.quorlite.agent.cli.cluster;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.api.MemberStatus;
-import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.MemberStatus;
+import io.quorlite.node.internal.admin.routes.AdminRoutes;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 

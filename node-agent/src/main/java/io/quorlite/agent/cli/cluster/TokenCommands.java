@@ -1,8 +1,5 @@
 package io.quorlite.agent.cli.cluster;
 
-import io.quorlite.agent.admin.api.CreateTokenRequest;
-import io.quorlite.agent.admin.api.TokenList;
-import io.quorlite.agent.admin.api.TokenReply;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
@@ -11,11 +8,14 @@ import io.quorlite.agent.cli.lifecycle.TokenText;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.cluster.pki.SpkiPin;
-import io.quorlite.agent.cluster.token.JoinToken;
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.api.CreateTokenRequest;
+import io.quorlite.node.internal.admin.api.TokenList;
+import io.quorlite.node.internal.admin.api.TokenReply;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
+import io.quorlite.node.internal.cluster.pki.SpkiPin;
+import io.quorlite.node.internal.cluster.token.JoinToken;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.PeerAddress;
 import java.time.Duration;
 import java.time.Instant;

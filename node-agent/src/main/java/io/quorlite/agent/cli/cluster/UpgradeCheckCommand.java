@@ -1,13 +1,13 @@
 package io.quorlite.agent.cli.cluster;
 
-import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.FindingLines;
 import io.quorlite.agent.cluster.upgrade.UpgradeCheck;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.sysinfo.Finding;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.sysinfo.Finding;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.client.Endpoint;
-import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.client.Endpoint;
+import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.replication.PeerAddress;
 import java.util.function.Function;
 

@@ -2,9 +2,9 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputErrors;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -76,7 +76,7 @@ public abstract class AgentCommand implements Callable<Integer> {
     /**
      * Returns whether standard output is a pipe whose reader has closed it. This is detected only after a write.
      *
-     * @throws io.quorlite.agent.support.error.AgentException if output failed for another reason, such as a full disk
+     * @throws io.quorlite.node.internal.support.error.AgentException if output failed for another reason, such as a full disk
      */
     public final boolean isOutputClosed() {
         if (!out().checkError() && !System.out.checkError()) {

@@ -1,16 +1,16 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.data.backup.BackupSettings;
-import io.quorlite.agent.data.backup.continuous.Recovery;
-import io.quorlite.agent.data.backup.targets.BackupTargets;
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.data.restore.BackupOpener;
 import io.quorlite.agent.data.restore.DecryptedFile;
 import io.quorlite.agent.data.restore.RecoveryTimeParser;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.node.internal.data.backup.BackupSettings;
+import io.quorlite.node.internal.data.backup.continuous.Recovery;
+import io.quorlite.node.internal.data.backup.targets.BackupTargets;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.cluster.pki.Pem;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.TextFile;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.TextFile;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

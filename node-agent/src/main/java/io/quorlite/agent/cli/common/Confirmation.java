@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.Terminal;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.Console;
 import java.util.Locale;
 

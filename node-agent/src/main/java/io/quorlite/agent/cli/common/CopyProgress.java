@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.sql.kvsql.KeyTables;
+import io.quorlite.node.internal.host.config.Sizes;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 

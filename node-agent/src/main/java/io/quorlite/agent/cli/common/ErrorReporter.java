@@ -2,9 +2,9 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.observe.logging.AgentLogging;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ErrorTranslator;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 

@@ -2,7 +2,7 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cluster.upgrade.UpgradeCheck;
-import io.quorlite.agent.host.sysinfo.Finding;
+import io.quorlite.node.internal.host.sysinfo.Finding;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

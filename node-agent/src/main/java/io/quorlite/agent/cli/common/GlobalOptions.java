@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.node.internal.support.error.Suggestion;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

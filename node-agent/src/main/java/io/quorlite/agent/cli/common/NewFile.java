@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -3,8 +3,8 @@ package io.quorlite.agent.cli.common;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
-import io.quorlite.agent.support.http.Json;
-import io.quorlite.agent.support.progress.ProgressListener;
+import io.quorlite.node.internal.support.http.Json;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.PrintWriter;
 
 /** Prints the progress of a long-running command, as text or as one JSON object per step. Not thread-safe. */

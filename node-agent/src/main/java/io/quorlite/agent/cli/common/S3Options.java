@@ -1,14 +1,14 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.cluster.settings.SharedSettings;
-import io.quorlite.agent.data.backup.targets.BackupTargets;
-import io.quorlite.agent.data.backup.targets.S3Location;
-import io.quorlite.agent.data.backup.targets.S3Settings;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.cluster.settings.SharedSettings;
+import io.quorlite.node.internal.data.backup.targets.BackupTargets;
+import io.quorlite.node.internal.data.backup.targets.S3Location;
+import io.quorlite.node.internal.data.backup.targets.S3Settings;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

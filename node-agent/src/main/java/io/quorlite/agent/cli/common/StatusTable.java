@@ -1,16 +1,16 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.api.DatabaseSummary;
-import io.quorlite.agent.admin.api.MemberStatus;
-import io.quorlite.agent.admin.api.SqlQuotaUsage;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.data.backup.BackupStatus;
-import io.quorlite.agent.data.backup.continuous.ContinuousStatus;
-import io.quorlite.agent.data.backup.continuous.RecoveryTime;
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.DatabaseSummary;
+import io.quorlite.node.internal.admin.api.MemberStatus;
+import io.quorlite.node.internal.admin.api.SqlQuotaUsage;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
+import io.quorlite.node.internal.data.backup.BackupStatus;
+import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
+import io.quorlite.node.internal.data.backup.continuous.RecoveryTime;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.host.config.Sizes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

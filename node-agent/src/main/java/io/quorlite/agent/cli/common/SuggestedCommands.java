@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.NodeAgent;
-import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.node.internal.support.error.Suggestion;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Matcher;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.host.config.Sizes;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.host.config.Sizes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.host.config.Version;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.node.internal.host.config.Version;
 import picocli.CommandLine.IVersionProvider;
 
 /** The output of {@code --version}: the version of this binary, and the etcd version that a node reports. */

@@ -1,10 +1,10 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.data.backup.targets.BackupTargets;
-import io.quorlite.agent.data.backup.targets.S3Settings;
 import io.quorlite.agent.data.restore.RecoveryTimeParser;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.data.backup.targets.BackupTargets;
+import io.quorlite.node.internal.data.backup.targets.S3Settings;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.function.Supplier;

@@ -1,20 +1,20 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.client.Endpoint;
-import io.quorlite.agent.admin.routes.DatabaseRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ClientCertificate;
 import io.quorlite.agent.sql.shell.Database;
 import io.quorlite.agent.sql.shell.SqlErrors;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.client.Endpoint;
+import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.remote.RemoteProvider;
 import io.quorlite.remote.internal.RemoteDatabase;
 import java.net.UnixDomainSocketAddress;

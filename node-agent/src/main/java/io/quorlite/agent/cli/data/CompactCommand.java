@@ -1,12 +1,12 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.routes.AdminRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
+import io.quorlite.node.internal.admin.routes.AdminRoutes;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.Json;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 

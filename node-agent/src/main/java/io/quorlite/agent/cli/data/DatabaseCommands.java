@@ -1,8 +1,6 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.operations.Downloads;
-import io.quorlite.agent.admin.routes.DatabaseRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
@@ -10,13 +8,15 @@ import io.quorlite.agent.cli.common.NewFile;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.keys.ScratchSpace;
-import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.sql.databases.ImportProgress;
 import io.quorlite.agent.sql.databases.SqliteFile;
 import io.quorlite.agent.sql.databases.Transfer;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

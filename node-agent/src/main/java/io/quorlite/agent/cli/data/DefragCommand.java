@@ -1,14 +1,14 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.operations.RollingDefragmentation;
 import io.quorlite.agent.admin.operations.RollingDefragmentation.Member;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,20 +1,20 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.BackupSource;
-import io.quorlite.agent.data.backup.BackupInputs;
 import io.quorlite.agent.data.keys.KeyFiles;
 import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.agent.data.keys.NodeKeys;
 import io.quorlite.agent.data.restore.DecryptedFile;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.storage.directory.DirectoryInUseException;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.data.backup.BackupInputs;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 

@@ -1,7 +1,5 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.routes.KeyRoutes;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
@@ -9,9 +7,11 @@ import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.routes.KeyRoutes;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.Json;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

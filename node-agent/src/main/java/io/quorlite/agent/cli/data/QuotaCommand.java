@@ -1,18 +1,18 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.routes.QuotaRoutes;
-import io.quorlite.agent.admin.routes.QuotaRoutes.QuotaList;
-import io.quorlite.agent.admin.routes.QuotaRoutes.QuotaRequest;
-import io.quorlite.agent.admin.routes.QuotaRoutes.QuotaView;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.Json;
+import io.quorlite.node.internal.admin.routes.QuotaRoutes;
+import io.quorlite.node.internal.admin.routes.QuotaRoutes.QuotaList;
+import io.quorlite.node.internal.admin.routes.QuotaRoutes.QuotaRequest;
+import io.quorlite.node.internal.admin.routes.QuotaRoutes.QuotaView;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.Json;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

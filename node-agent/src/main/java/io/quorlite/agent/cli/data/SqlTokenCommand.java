@@ -1,18 +1,18 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.admin.routes.SqlTokenRoutes;
-import io.quorlite.agent.admin.routes.SqlTokenRoutes.SqlTokenList;
-import io.quorlite.agent.admin.routes.SqlTokenRoutes.SqlTokenRequest;
-import io.quorlite.agent.admin.routes.SqlTokenRoutes.SqlTokenView;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.routes.SqlTokenRoutes;
+import io.quorlite.node.internal.admin.routes.SqlTokenRoutes.SqlTokenList;
+import io.quorlite.node.internal.admin.routes.SqlTokenRoutes.SqlTokenRequest;
+import io.quorlite.node.internal.admin.routes.SqlTokenRoutes.SqlTokenView;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli.help;
 
-import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.SettingKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.help;
 
 import io.quorlite.agent.cli.help.CommandSyntax.Section;
-import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.SettingKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

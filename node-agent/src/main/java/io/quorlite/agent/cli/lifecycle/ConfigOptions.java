@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.cluster.pki.SpkiPin;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.sysinfo.HostChecks;
 import io.quorlite.agent.node.lifecycle.FirstNode;
-import io.quorlite.agent.node.lifecycle.NodeSetup;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
+import io.quorlite.node.internal.cluster.pki.SpkiPin;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.sysinfo.HostChecks;
+import io.quorlite.node.internal.setup.NodeSetup;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

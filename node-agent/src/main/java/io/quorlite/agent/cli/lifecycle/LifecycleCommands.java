@@ -1,17 +1,17 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.admin.api.NodeStatus;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.agent.node.lifecycle.NodeStop;
-import io.quorlite.agent.node.lifecycle.RestoredFolder;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;

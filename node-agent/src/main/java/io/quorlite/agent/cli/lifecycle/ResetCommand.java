@@ -1,16 +1,16 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.node.lifecycle.OldData;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.setup.OldData;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.Suggestion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

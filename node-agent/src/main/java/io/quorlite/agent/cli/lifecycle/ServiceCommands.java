@@ -1,13 +1,13 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.host.service.InstalledService.InitSystem;
 import io.quorlite.agent.host.service.ServiceFile;
 import io.quorlite.agent.host.service.ServiceProgram;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

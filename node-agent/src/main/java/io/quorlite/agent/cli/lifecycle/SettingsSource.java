@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.cluster.token.JoinToken;
-import io.quorlite.agent.cluster.token.MalformedTokenException;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.cluster.token.JoinToken;
+import io.quorlite.node.internal.cluster.token.MalformedTokenException;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 
 /** Parses join tokens, tolerating the artifacts of copy and paste. */
 public final class TokenText {

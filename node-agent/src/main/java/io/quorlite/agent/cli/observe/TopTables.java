@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli.observe;
 
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.observe.activity.ClusterUsage;
 import io.quorlite.etcd.internal.usage.Traffic;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.observe.activity.ClusterUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli.observe;
 
-import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.observe.page.PageServer;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;

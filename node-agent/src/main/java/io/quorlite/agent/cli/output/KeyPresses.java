@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.output;
 
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

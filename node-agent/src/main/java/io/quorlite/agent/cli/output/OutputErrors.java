@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.output;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.DiskFullException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -1,17 +1,17 @@
 package io.quorlite.agent.cluster.recover;
 
-import io.quorlite.agent.host.config.Addresses;
-import io.quorlite.agent.host.config.ConfigFiles;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.node.Peers;
-import io.quorlite.agent.node.lifecycle.NodeSetup;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.node.internal.host.config.Addresses;
+import io.quorlite.node.internal.host.config.ConfigFiles;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.runtime.Peers;
+import io.quorlite.node.internal.setup.NodeSetup;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;

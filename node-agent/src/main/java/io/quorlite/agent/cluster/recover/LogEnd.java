@@ -1,7 +1,7 @@
 package io.quorlite.agent.cluster.recover;
 
-import io.quorlite.agent.cluster.pki.LeafIdentity;
 import io.quorlite.datastore.LogPosition;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import java.util.List;
 
 /**

@@ -1,18 +1,18 @@
 package io.quorlite.agent.cluster.upgrade;
 
-import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.Version;
 import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.host.service.ServiceProgram;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.Version;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -28,7 +28,7 @@ interface NodeHost {
     /**
      * Starts the node with {@code binary} and waits until the node has caught up and is ready.
      *
-     * @throws io.quorlite.agent.support.error.AgentException if the node exits or the wait times out
+     * @throws io.quorlite.node.internal.support.error.AgentException if the node exits or the wait times out
      */
     void start(NodeBinary binary) throws IOException, InterruptedException;
 }

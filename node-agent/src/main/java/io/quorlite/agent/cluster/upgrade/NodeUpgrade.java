@@ -1,10 +1,10 @@
 package io.quorlite.agent.cluster.upgrade;
 
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.members.Release;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

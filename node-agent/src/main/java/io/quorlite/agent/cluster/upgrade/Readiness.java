@@ -1,8 +1,8 @@
 package io.quorlite.agent.cluster.upgrade;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.members.Release;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.MemberStatus;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

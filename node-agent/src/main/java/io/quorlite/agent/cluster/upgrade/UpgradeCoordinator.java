@@ -1,17 +1,17 @@
 package io.quorlite.agent.cluster.upgrade;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.api.MemberStatus;
-import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.data.migration.ClientCredentials;
 import io.quorlite.agent.data.migration.EtcdConnection;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.node.Peers;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.members.Release;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.MemberStatus;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.Peers;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.PeerAddress;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cluster.upgrade;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import org.jspecify.annotations.Nullable;
 
 /**

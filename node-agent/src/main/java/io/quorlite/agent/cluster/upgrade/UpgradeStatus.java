@@ -1,10 +1,10 @@
 package io.quorlite.agent.cluster.upgrade;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.api.DatabaseSummary;
-import io.quorlite.agent.admin.api.MemberStatus;
-import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.members.Release;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.DatabaseSummary;
+import io.quorlite.node.internal.admin.api.MemberStatus;
+import io.quorlite.node.internal.host.config.Sizes;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -1,14 +1,17 @@
 package io.quorlite.agent.data.backup;
 
-import io.quorlite.agent.data.backup.BackupCatalog.Entry;
-import io.quorlite.agent.data.backup.Retention.Stored;
-import io.quorlite.agent.data.backup.format.PackedBackup;
-import io.quorlite.agent.data.backup.targets.BackupTarget;
-import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.node.internal.data.backup.BackupCatalog;
+import io.quorlite.node.internal.data.backup.BackupCatalog.Entry;
+import io.quorlite.node.internal.data.backup.Retention;
+import io.quorlite.node.internal.data.backup.Retention.Stored;
+import io.quorlite.node.internal.data.backup.ScheduledFiles;
+import io.quorlite.node.internal.data.backup.format.PackedBackup;
+import io.quorlite.node.internal.data.backup.targets.BackupTarget;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

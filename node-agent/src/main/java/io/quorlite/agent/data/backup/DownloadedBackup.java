@@ -1,12 +1,12 @@
 package io.quorlite.agent.data.backup;
 
-import io.quorlite.agent.data.backup.targets.BackupTarget;
-import io.quorlite.agent.data.backup.targets.BackupTarget.StoredObject;
-import io.quorlite.agent.host.config.Sizes;
 import io.quorlite.agent.host.config.TemporaryDirectory;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.node.internal.data.backup.targets.BackupTarget;
+import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,4 @@
-/**
- * Scheduled backups: when a backup is due, which member takes it, which old backups are deleted, and the replicated
- * state that all members share. Start reading at {@link io.quorlite.agent.data.backup.BackupState}.
- */
+/** The downloading and pruning of backups by commands. */
 @NullMarked
 package io.quorlite.agent.data.backup;
 

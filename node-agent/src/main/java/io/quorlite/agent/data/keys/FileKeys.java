@@ -1,11 +1,11 @@
 package io.quorlite.agent.data.keys;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.lease.Lease;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

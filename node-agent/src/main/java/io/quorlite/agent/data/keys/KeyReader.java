@@ -1,9 +1,9 @@
 package io.quorlite.agent.data.keys;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.quorlite.agent.data.keys;
 
-import io.quorlite.agent.admin.api.KeyPage;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.routes.KeyRows;
-import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.admin.api.KeyPage;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.routes.KeyRows;
+import io.quorlite.node.internal.support.http.KeyText;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.quorlite.agent.data.migration;
 
 import io.quorlite.agent.data.keys.KeyReader;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.util.Set;
 
 /** The store or file from which an import or export reads keys. A source is never modified. Not thread-safe. */

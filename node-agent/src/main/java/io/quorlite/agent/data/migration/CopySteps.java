@@ -1,17 +1,17 @@
 package io.quorlite.agent.data.migration;
 
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.routes.RevisionRoute;
-import io.quorlite.agent.admin.routes.RevisionRoute.Raised;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.agent.support.progress.ExitHook;
-import io.quorlite.agent.support.progress.ProgressListener;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.members.Release;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.routes.RevisionRoute;
+import io.quorlite.node.internal.admin.routes.RevisionRoute.Raised;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.quorlite.agent.data.migration;
 
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.data.keys.SortedKeys;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.etcdformat.EtcdReader;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -2,8 +2,8 @@ package io.quorlite.agent.data.migration;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;

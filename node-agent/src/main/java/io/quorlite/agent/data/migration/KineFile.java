@@ -2,11 +2,11 @@ package io.quorlite.agent.data.migration;
 
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.data.keys.SortedKeys;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.cluster.settings.SharedSettings;
-import io.quorlite.agent.data.backup.continuous.Recovery;
-import io.quorlite.agent.data.backup.targets.S3Settings;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.node.internal.cluster.settings.SharedSettings;
+import io.quorlite.node.internal.data.backup.continuous.Recovery;
+import io.quorlite.node.internal.data.backup.targets.S3Settings;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.runtime.NodeSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;

@@ -1,12 +1,12 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.cluster.pki.ExportedCa;
-import io.quorlite.agent.cluster.pki.PkiDirectory;
-import io.quorlite.agent.cluster.pki.RestoredCa;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.node.NodeSettings;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.cluster.pki.ExportedCa;
+import io.quorlite.node.internal.cluster.pki.PkiDirectory;
+import io.quorlite.node.internal.cluster.pki.RestoredCa;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Instant;

@@ -1,15 +1,15 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.cluster.settings.Inventory;
-import io.quorlite.agent.cluster.settings.SharedSettings;
-import io.quorlite.agent.data.backup.targets.BackupTargets;
-import io.quorlite.agent.data.backup.targets.S3Settings;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.node.NodeSettings;
-import io.quorlite.agent.node.lifecycle.RestoreDestination;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.node.internal.cluster.settings.Inventory;
+import io.quorlite.node.internal.cluster.settings.SharedSettings;
+import io.quorlite.node.internal.data.backup.targets.BackupTargets;
+import io.quorlite.node.internal.data.backup.targets.S3Settings;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.RestoreDestination;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.Suggestion;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

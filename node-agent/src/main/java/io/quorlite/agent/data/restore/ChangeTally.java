@@ -1,8 +1,8 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.support.http.KeyText;
-import io.quorlite.agent.support.kubernetes.KubernetesLayout;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.node.internal.support.http.KeyText;
+import io.quorlite.node.internal.support.kubernetes.KubernetesLayout;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,14 +2,14 @@ package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.sql.databases.SqliteFile;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.backup.checksum.ChecksumTrailer;
 import io.quorlite.internal.kvstore.file.AppendedDatabases;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.system.DatabaseBackup;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

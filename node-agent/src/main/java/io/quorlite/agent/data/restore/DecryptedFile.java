@@ -1,17 +1,17 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.data.backup.BackupInputs;
-import io.quorlite.agent.data.backup.format.PackedBackup;
-import io.quorlite.agent.data.backup.format.SnapshotArchive;
 import io.quorlite.agent.host.config.TemporaryDirectory;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.BackupHeader;
 import io.quorlite.internal.backup.BareEtcdDatabase;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import io.quorlite.node.internal.data.backup.BackupInputs;
+import io.quorlite.node.internal.data.backup.format.PackedBackup;
+import io.quorlite.node.internal.data.backup.format.SnapshotArchive;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

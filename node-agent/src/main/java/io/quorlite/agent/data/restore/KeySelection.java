@@ -1,8 +1,8 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.support.http.KeyText;
-import io.quorlite.agent.support.kubernetes.KubernetesKey;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.node.internal.support.http.KeyText;
+import io.quorlite.node.internal.support.kubernetes.KubernetesKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

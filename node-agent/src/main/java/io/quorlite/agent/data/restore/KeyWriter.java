@@ -1,10 +1,10 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.admin.api.KeyWrite;
-import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
 import io.quorlite.agent.data.keys.ComparedKey;
-import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.admin.api.KeyWrite;
+import io.quorlite.node.internal.admin.routes.KeyRestoreRoutes;
+import io.quorlite.node.internal.support.http.KeyText;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.support.error.Suggestion;
-import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
+import io.quorlite.node.internal.support.error.Suggestion;
+import io.quorlite.node.internal.support.http.KeyText;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.TextFile;
 import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.node.MemoryVariables;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.TextFile;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

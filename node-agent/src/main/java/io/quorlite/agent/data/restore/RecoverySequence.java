@@ -1,7 +1,7 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.cluster.settings.Inventory;
-import io.quorlite.agent.support.http.Inlined;
+import io.quorlite.node.internal.cluster.settings.Inventory;
+import io.quorlite.node.internal.support.http.Inlined;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.data.backup.continuous.RecoveryTime;
-import io.quorlite.agent.host.config.DurationText;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.data.backup.continuous.RecoveryTime;
+import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.Instant;

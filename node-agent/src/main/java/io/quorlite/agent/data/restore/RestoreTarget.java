@@ -1,15 +1,15 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.admin.api.KeyWrite;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.data.keys.NodeKeys;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.http.AdminResponse;
-import io.quorlite.agent.support.http.Json;
-import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.node.internal.admin.api.KeyWrite;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.routes.KeyRestoreRoutes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.http.AdminResponse;
+import io.quorlite.node.internal.support.http.Json;
+import io.quorlite.node.internal.support.http.KeyText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

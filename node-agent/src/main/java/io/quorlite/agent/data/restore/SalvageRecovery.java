@@ -1,13 +1,5 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.cluster.settings.Inventory;
-import io.quorlite.agent.cluster.settings.SharedSettings;
-import io.quorlite.agent.data.backup.continuous.UploadState;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.InPlaceMove;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.node.lifecycle.OldData;
-import io.quorlite.agent.support.error.Suggestion;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.internal.salvage.Losses;
@@ -15,6 +7,14 @@ import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.support.FileTrees;
+import io.quorlite.node.internal.cluster.settings.Inventory;
+import io.quorlite.node.internal.cluster.settings.SharedSettings;
+import io.quorlite.node.internal.data.backup.continuous.UploadState;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.setup.OldData;
+import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.cluster.pki.LeafIdentity;
-import io.quorlite.agent.cluster.pki.PkiDirectory;
-import io.quorlite.agent.cluster.settings.Inventory;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.system.RecordKind;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
+import io.quorlite.node.internal.cluster.pki.PkiDirectory;
+import io.quorlite.node.internal.cluster.settings.Inventory;
+import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.data.keys.SortedKeys;
 import io.quorlite.agent.sql.shell.SqlErrors;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.http.KeyText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

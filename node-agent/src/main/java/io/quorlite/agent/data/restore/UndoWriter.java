@@ -1,7 +1,5 @@
 package io.quorlite.agent.data.restore;
 
-import io.quorlite.agent.admin.routes.KeyRestoreRoutes;
-import io.quorlite.agent.support.http.KeyText;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
@@ -9,6 +7,8 @@ import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.admin.routes.KeyRestoreRoutes;
+import io.quorlite.node.internal.support.http.KeyText;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

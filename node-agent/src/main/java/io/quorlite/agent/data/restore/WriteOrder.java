@@ -1,11 +1,11 @@
 package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.data.keys.ComparedKey;
-import io.quorlite.agent.support.http.KeyText;
-import io.quorlite.agent.support.kubernetes.KubernetesKey;
-import io.quorlite.agent.support.kubernetes.KubernetesLayout;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.support.http.KeyText;
+import io.quorlite.node.internal.support.kubernetes.KubernetesKey;
+import io.quorlite.node.internal.support.kubernetes.KubernetesLayout;
 import java.io.IOException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

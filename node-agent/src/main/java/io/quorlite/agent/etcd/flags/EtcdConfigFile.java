@@ -1,8 +1,8 @@
 package io.quorlite.agent.etcd.flags;
 
-import io.quorlite.agent.host.config.ConfigFiles;
-import io.quorlite.agent.host.config.Spelling;
-import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.node.internal.host.config.ConfigFiles;
+import io.quorlite.node.internal.host.config.Spelling;
+import io.quorlite.node.internal.support.error.AgentException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.Arrays;

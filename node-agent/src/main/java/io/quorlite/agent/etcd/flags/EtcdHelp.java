@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd.flags;
 
-import io.quorlite.agent.host.config.Version;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.node.internal.host.config.Version;
 
 /** The texts of {@code etcd --help} and {@code etcd --version}, in the layout that launchers and scripts parse. */
 public final class EtcdHelp {

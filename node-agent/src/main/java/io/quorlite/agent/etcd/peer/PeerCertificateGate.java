@@ -6,7 +6,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.quorlite.agent.etcd.tls.CertificateNames;
 import io.quorlite.agent.etcd.tls.FileTls;
-import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.server.internal.grpc.RejectionLog;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd.peer;
 
 import io.quorlite.agent.etcd.tls.FileTls;
-import io.quorlite.agent.support.http.IncomingResponse;
+import io.quorlite.node.internal.support.http.IncomingResponse;
 import io.quorlite.replication.PeerAddress;
 import java.io.BufferedInputStream;
 import java.io.EOFException;

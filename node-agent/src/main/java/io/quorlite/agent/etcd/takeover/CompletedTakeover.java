@@ -1,9 +1,9 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.host.config.InPlaceMove;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.etcdformat.EtcdWal;
 import io.quorlite.internal.etcdformat.bolt.BoltFile;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;

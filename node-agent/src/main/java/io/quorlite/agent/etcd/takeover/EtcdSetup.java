@@ -1,8 +1,8 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.support.error.ErrorTranslator;
-import io.quorlite.agent.support.http.Json;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.http.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.takeover.EtcdConversion;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,9 +1,9 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
+import io.quorlite.node.internal.host.config.InPlaceMove;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.quorlite.agent.etcd.takeover;
 
-import io.quorlite.agent.host.config.InPlaceMove;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.backup.changes.LoggedData;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
+import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.nio.file.Files;

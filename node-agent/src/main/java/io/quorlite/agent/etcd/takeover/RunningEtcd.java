@@ -1,14 +1,14 @@
 package io.quorlite.agent.etcd.takeover;
 
 import io.quorlite.agent.etcd.peer.PeerClient;
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.error.ErrorTranslator;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.etcdformat.EtcdReader;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;

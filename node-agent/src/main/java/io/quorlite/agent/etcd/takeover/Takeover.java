@@ -3,10 +3,10 @@ package io.quorlite.agent.etcd.takeover;
 import io.quorlite.agent.etcd.peer.PeerClient;
 import io.quorlite.agent.etcd.peer.PeerRoutes;
 import io.quorlite.agent.etcd.peer.PeerServer;
-import io.quorlite.agent.host.config.InPlaceMove;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.disk.DiskSpace;
+import io.quorlite.node.internal.host.config.InPlaceMove;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -31,7 +31,7 @@ public final class Takeover {
      * nothing to a directory without etcd's data.
      *
      * @param routes must also be served after the datastore has opened, for peers that start later
-     * @throws io.quorlite.agent.support.error.AgentException if the takeover is refused
+     * @throws io.quorlite.node.internal.support.error.AgentException if the takeover is refused
      */
     public static void run(Path directory, EtcdSetup setup, PeerClient client, PeerRoutes routes, PeerPortStarter port)
             throws IOException {

@@ -1,8 +1,8 @@
 package io.quorlite.agent.etcd.tls;
 
-import io.quorlite.agent.cluster.pki.IpLiteral;
 import io.quorlite.auth.Caller;
 import io.quorlite.etcd.AccessConfig;
+import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateParsingException;

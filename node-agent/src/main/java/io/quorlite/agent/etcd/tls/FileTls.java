@@ -1,10 +1,10 @@
 package io.quorlite.agent.etcd.tls;
 
-import io.quorlite.agent.cluster.pki.Credentials;
-import io.quorlite.agent.cluster.pki.Pem;
-import io.quorlite.agent.cluster.pki.ReloadingIdentity;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.node.internal.cluster.pki.Credentials;
+import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.node.internal.cluster.pki.ReloadingIdentity;
+import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.io.InputStream;

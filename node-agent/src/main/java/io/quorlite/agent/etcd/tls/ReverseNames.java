@@ -1,6 +1,6 @@
 package io.quorlite.agent.etcd.tls;
 
-import io.quorlite.agent.cluster.pki.IpLiteral;
+import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

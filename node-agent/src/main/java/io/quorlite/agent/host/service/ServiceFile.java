@@ -1,10 +1,10 @@
 package io.quorlite.agent.host.service;
 
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.InPlaceMove;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

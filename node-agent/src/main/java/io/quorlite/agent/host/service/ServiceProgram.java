@@ -1,6 +1,6 @@
 package io.quorlite.agent.host.service;
 
-import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

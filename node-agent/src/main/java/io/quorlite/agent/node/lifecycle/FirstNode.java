@@ -1,14 +1,16 @@
 package io.quorlite.agent.node.lifecycle;
 
-import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.cluster.pki.Pem;
-import io.quorlite.agent.cluster.pki.PkiDirectory;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.TextFile;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.node.ProvidedCa;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.node.internal.cluster.pki.PkiDirectory;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.TextFile;
+import io.quorlite.node.internal.runtime.ProvidedCa;
+import io.quorlite.node.internal.setup.NodeSetup;
+import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

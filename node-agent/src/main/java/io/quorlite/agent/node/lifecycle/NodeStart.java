@@ -1,11 +1,11 @@
 package io.quorlite.agent.node.lifecycle;
 
-import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.host.service.InstalledService.Exit;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.quorlite.agent.node.lifecycle;
 
-import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.api.StopCheck;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.admin.api.StopCheck;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

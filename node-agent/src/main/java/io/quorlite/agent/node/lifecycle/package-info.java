@@ -1,4 +1,4 @@
-/** Creates, joins, starts, stops and replaces the node of a data directory, from outside the node's process. */
+/** Starts, stops and reconfigures the agent's process from outside. */
 @NullMarked
 package io.quorlite.agent.node.lifecycle;
 

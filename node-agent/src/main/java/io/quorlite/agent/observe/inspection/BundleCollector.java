@@ -1,16 +1,16 @@
 package io.quorlite.agent.observe.inspection;
 
-import io.quorlite.agent.admin.api.SettingList;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
-import io.quorlite.agent.host.config.SettingText;
-import io.quorlite.agent.host.config.Version;
 import io.quorlite.agent.host.service.InstalledService;
-import io.quorlite.agent.host.sysinfo.HostChecks;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.http.Json;
+import io.quorlite.node.internal.admin.api.SettingList;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.SettingText;
+import io.quorlite.node.internal.host.config.Version;
+import io.quorlite.node.internal.host.sysinfo.HostChecks;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.http.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.observe.inspection;
 
-import io.quorlite.agent.cluster.pki.Pem;
-import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.observe.inspection;
 
-import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

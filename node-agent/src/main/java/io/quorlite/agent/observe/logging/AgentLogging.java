@@ -8,9 +8,9 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.quorlite.agent.host.config.Configuration;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.server.internal.grpc.AuditLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,7 +98,7 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
     /**
      * Selects the configured log format.
      *
-     * @throws io.quorlite.agent.support.error.AgentException if the configured format is invalid
+     * @throws io.quorlite.node.internal.support.error.AgentException if the configured format is invalid
      */
     public static void setFormat(Configuration configuration) {
         LAYOUT.structured = configuration.isLogStructured();
@@ -141,7 +141,7 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
     /**
      * Applies the configured log level.
      *
-     * @throws io.quorlite.agent.support.error.AgentException if the configured level is invalid
+     * @throws io.quorlite.node.internal.support.error.AgentException if the configured level is invalid
      */
     public static void setLevel(Configuration configuration) {
         Level level = Level.toLevel(configuration.logLevel());

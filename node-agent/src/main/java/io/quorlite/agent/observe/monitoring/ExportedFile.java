@@ -1,9 +1,9 @@
 package io.quorlite.agent.observe.monitoring;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Sha256;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

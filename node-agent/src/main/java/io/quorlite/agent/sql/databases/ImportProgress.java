@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql.databases;
 
-import io.quorlite.agent.host.config.Sizes;
-import io.quorlite.agent.support.progress.ProgressListener;
+import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.util.Locale;
 
 /** Reports the steps of a {@link Transfer} to a listener. */

@@ -2,9 +2,9 @@ package io.quorlite.agent.sql.databases;
 
 import io.quorlite.agent.sql.databases.Transfer.Progress;
 import io.quorlite.agent.sql.shell.SqlErrors;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.sql.session.ImportStatements;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

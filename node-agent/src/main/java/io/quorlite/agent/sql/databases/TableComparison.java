@@ -2,8 +2,8 @@ package io.quorlite.agent.sql.databases;
 
 import io.quorlite.agent.sql.databases.Transfer.Progress;
 import io.quorlite.agent.sql.shell.Names;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -2,8 +2,8 @@ package io.quorlite.agent.sql.kvsql;
 
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.sql.kvsql.KeyTables.Progress;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 

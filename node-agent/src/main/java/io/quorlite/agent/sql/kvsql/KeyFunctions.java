@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql.kvsql;
 
-import io.quorlite.agent.support.kubernetes.KubernetesKey;
-import io.quorlite.agent.support.kubernetes.KubernetesObject;
+import io.quorlite.node.internal.support.kubernetes.KubernetesKey;
+import io.quorlite.node.internal.support.kubernetes.KubernetesObject;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql.kvsql;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

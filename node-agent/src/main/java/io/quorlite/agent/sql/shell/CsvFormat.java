@@ -1,8 +1,8 @@
 package io.quorlite.agent.sql.shell;
 
 import io.quorlite.agent.sql.shell.ImportOptions.Dialect;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.sql.shell;
 
-import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.node.internal.support.error.AgentException;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -18,7 +18,7 @@ public record DotCommand(String name, String arguments, String description, Acti
          * Runs the command.
          *
          * @return the text to print, or an empty string
-         * @throws io.quorlite.agent.support.error.AgentException if the arguments are invalid
+         * @throws io.quorlite.node.internal.support.error.AgentException if the arguments are invalid
          */
         String run(List<String> arguments) throws SQLException, IOException;
     }

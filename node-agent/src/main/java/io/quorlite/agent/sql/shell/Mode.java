@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql.shell;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.quorlite.agent.sql.shell;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ErrorTranslator;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

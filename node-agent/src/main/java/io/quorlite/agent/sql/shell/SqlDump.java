@@ -2,9 +2,9 @@ package io.quorlite.agent.sql.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.jdbc.session.internal.SqlText;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

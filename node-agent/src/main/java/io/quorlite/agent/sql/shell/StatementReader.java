@@ -1,9 +1,9 @@
 package io.quorlite.agent.sql.shell;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
 import io.quorlite.jdbc.session.internal.SqlSplitter;
 import io.quorlite.jdbc.session.internal.SqlText;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;

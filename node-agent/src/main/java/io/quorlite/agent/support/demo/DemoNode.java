@@ -1,11 +1,11 @@
 package io.quorlite.agent.support.demo;
 
-import io.quorlite.agent.admin.api.NodeStatus;
-import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.host.config.SettingKey;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-/** The interface through which long operations report their steps to a command. */
+/** The reactions of a command to Ctrl-C. */
 @NullMarked
 package io.quorlite.agent.support.progress;
 

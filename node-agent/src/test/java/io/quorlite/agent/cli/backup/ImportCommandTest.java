@@ -2,16 +2,16 @@ package io.quorlite.agent.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.admin.routes.DatabaseRoutes;
-import io.quorlite.agent.admin.server.AdminCaller.Access;
-import io.quorlite.agent.admin.server.AdminServer;
-import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
+import io.quorlite.node.internal.admin.server.AdminCaller.Access;
+import io.quorlite.node.internal.admin.server.AdminServer;
+import io.quorlite.node.internal.admin.server.Routes;
+import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.PrintWriter;

@@ -3,12 +3,12 @@ package io.quorlite.agent.cli.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.cluster.pki.Credentials;
-import io.quorlite.agent.cluster.pki.Pem;
-import io.quorlite.agent.cluster.pki.TestPki;
-import io.quorlite.agent.host.config.DataFolder;
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.http.Connections;
+import io.quorlite.node.internal.cluster.pki.Credentials;
+import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.node.internal.cluster.pki.TestPki;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.http.Connections;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,12 +2,12 @@ package io.quorlite.agent.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.admin.api.ClusterStatus;
-import io.quorlite.agent.admin.api.DatabaseSummary;
-import io.quorlite.agent.admin.api.MemberStatus;
-import io.quorlite.agent.admin.api.SqlQuotaUsage;
 import io.quorlite.agent.cli.output.TextTable;
-import io.quorlite.agent.data.backup.BackupStatus;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.DatabaseSummary;
+import io.quorlite.node.internal.admin.api.MemberStatus;
+import io.quorlite.node.internal.admin.api.SqlQuotaUsage;
+import io.quorlite.node.internal.data.backup.BackupStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.quorlite.agent.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
-import io.quorlite.agent.support.error.Suggestion;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.Suggestion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.quorlite.agent.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.agent.host.config.DataFolder;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.EtcdSnapshot;
@@ -11,6 +10,7 @@ import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
+import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.testing.Full;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,7 +2,7 @@ package io.quorlite.agent.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.data.keys.KeyReader;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.auth.AuthChange;
 import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Accounts;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;

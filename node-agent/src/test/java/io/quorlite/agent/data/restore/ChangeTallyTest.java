@@ -2,8 +2,8 @@ package io.quorlite.agent.data.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.support.kubernetes.KubernetesLayout;
 import io.quorlite.mvcc.Bytes;
+import io.quorlite.node.internal.support.kubernetes.KubernetesLayout;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.quorlite.agent.data.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.data.backup.continuous.RecoveryTime;
-import io.quorlite.agent.support.error.AgentException;
+import io.quorlite.node.internal.data.backup.continuous.RecoveryTime;
+import io.quorlite.node.internal.support.error.AgentException;
 import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.api.Test;

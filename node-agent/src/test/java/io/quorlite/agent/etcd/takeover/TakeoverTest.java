@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.agent.etcd.peer.PeerServer;
-import io.quorlite.agent.support.error.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
@@ -18,6 +17,7 @@ import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
+import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.testing.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.quorlite.agent.host.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.DataFolder;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

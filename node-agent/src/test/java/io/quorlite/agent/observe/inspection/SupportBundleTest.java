@@ -2,7 +2,7 @@ package io.quorlite.agent.observe.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.http.Json;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.testing.Prometheus;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;

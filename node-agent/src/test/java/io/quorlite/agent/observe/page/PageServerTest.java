@@ -3,8 +3,8 @@ package io.quorlite.agent.observe.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.support.error.AgentException;
-import io.quorlite.agent.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.net.Socket;

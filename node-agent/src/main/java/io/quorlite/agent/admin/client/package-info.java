@@ -1,5 +1,0 @@
-/** The client with which commands and other nodes call a node's admin API. */
-@NullMarked
-package io.quorlite.agent.admin.client;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The HTTP server of the admin API: listeners, authentication, limits and the routing table. */
-@NullMarked
-package io.quorlite.agent.admin.server;
-
-import org.jspecify.annotations.NullMarked;

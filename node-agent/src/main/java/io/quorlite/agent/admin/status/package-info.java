@@ -1,5 +1,0 @@
-/** Collects the status and metrics of this node and of the cluster, and derives warnings from them. */
-@NullMarked
-package io.quorlite.agent.admin.status;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The places that store backups: a directory or an S3 prefix, behind {@link io.quorlite.agent.data.backup.targets.BackupTarget}. */
-@NullMarked
-package io.quorlite.agent.data.backup.targets;
-
-import org.jspecify.annotations.NullMarked;

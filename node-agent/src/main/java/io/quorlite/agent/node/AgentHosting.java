@@ -1,0 +1,49 @@
+package io.quorlite.agent.node;
+
+import io.quorlite.agent.observe.logging.AgentLogging;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.node.internal.admin.api.NodeRecord;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.Hosting;
+import io.quorlite.node.internal.runtime.NodeSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The agent's process as the host of a node.
+ *
+ * @param remembersMemory whether later starts reuse this process's heap size and memory profile
+ */
+record AgentHosting(NodeSettings settings, boolean remembersMemory) implements Hosting {
+    @Override
+    public void opened(Datastore store) throws IOException {
+        DataFolder folder = new DataFolder(settings.dataDirectory());
+        AgentLogging.setOrigin(settings.name(), NodeRecord.hex(store.status().clusterId()));
+        Files.writeString(folder.pid(), ProcessHandle.current().pid() + "\n");
+        if (remembersMemory) {
+            MemoryVariables.remember(folder, System.getenv());
+        }
+    }
+
+    @Override
+    public void logSettingsChanged(Configuration configuration) {
+        AgentLogging.setLevel(configuration);
+        AgentLogging.setFormat(configuration);
+    }
+
+    /** Exits gracefully after a short delay, so that the admin API can first send its response. */
+    @Override
+    public void stop() {
+        DaemonThreads.start("exit", () -> {
+            try {
+                TimeUnit.MILLISECONDS.sleep(50);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            System.exit(0);
+        });
+    }
+}

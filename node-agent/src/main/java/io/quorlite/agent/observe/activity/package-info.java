@@ -1,5 +1,0 @@
-/** A node's recent activity, kept in memory for display: metric samples for charts, and cluster events. */
-@NullMarked
-package io.quorlite.agent.observe.activity;
-
-import org.jspecify.annotations.NullMarked;

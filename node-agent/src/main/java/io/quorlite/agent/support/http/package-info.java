@@ -1,8 +1,0 @@
-/**
- * The agent's minimal HTTP client, its JSON encoding, and the common error body. The package is independent of specific
- * routes.
- */
-@NullMarked
-package io.quorlite.agent.support.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,101 @@
+package io.quorlite.node.internal.admin.routes;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.node.internal.admin.server.AdminCaller.Access;
+import io.quorlite.node.internal.admin.server.AdminReply;
+import io.quorlite.node.internal.admin.server.AdminRequest;
+import io.quorlite.node.internal.admin.server.Routes;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+
+/**
+ * The admin API route that creates a backup of this node and streams it to the client. The temporary backup file is
+ * unlinked while open, so its disk space is freed when the connection closes.
+ */
+public final class BackupRoute {
+    public static final String PATH = "/v1/backups";
+
+    /** The path for a backup in etcd's snapshot format. */
+    public static final String ETCD_PATH = PATH + "/etcd";
+
+    private static final String WITHOUT = "without";
+
+    private final Datastore store;
+    private final Runnable onCreated;
+
+    /**
+     * Creates the route.
+     *
+     * @param onCreated called after each backup is created
+     */
+    public BackupRoute(Datastore store, Runnable onCreated) {
+        this.store = store;
+        this.onCreated = onCreated;
+    }
+
+    /**
+     * Adds the routes that create backups.
+     *
+     * @param clusterCa exports the cluster's CA, or throws an {@link AgentException} if the node has none
+     */
+    public void addTo(Routes routes, Callable<byte[]> clusterCa) {
+        routes.add("POST", PATH, Access.OPERATE, this::create)
+                .add("POST", ETCD_PATH, Access.OPERATE, this::createForEtcd)
+                .add(
+                        "POST",
+                        ClusterCaRoute.PATH,
+                        Access.OPERATE,
+                        new ClusterCaRoute(store.system(), clusterCa)::export);
+    }
+
+    /** Returns the request path for a backup that excludes the given SQL databases. */
+    public static String without(Collection<String> databases) {
+        return databases.stream()
+                .map(name -> WITHOUT + "=" + URLEncoder.encode(name, StandardCharsets.UTF_8))
+                .collect(Collectors.joining("&", PATH + "?", ""));
+    }
+
+    public Object create(AdminRequest request) throws IOException {
+        Set<String> without = Set.copyOf(request.query().getOrDefault(WITHOUT, List.of()));
+        return streamBackup(() -> store.openBackup(without));
+    }
+
+    public Object createForEtcd(AdminRequest request) throws IOException {
+        return streamBackup(store::openEtcdSnapshot);
+    }
+
+    private interface Source {
+        FileChannel open() throws IOException;
+    }
+
+    private AdminReply streamBackup(Source source) throws IOException {
+        try {
+            AdminReply reply = AdminReply.file(source.open());
+            onCreated.run();
+            return reply;
+        } catch (DatastoreException e) {
+            if (e.kind() == DatastoreException.Kind.OVERLOADED) {
+                throw new AgentException(
+                        ExitCode.CONFLICT, "BACKUP_UNDER_WAY", "Cannot create the backup: " + e.getMessage(), "");
+            }
+            if (e.kind() == DatastoreException.Kind.KEY_NOT_FOUND) {
+                throw new AgentException(
+                        ExitCode.USAGE,
+                        "NO_DATABASE",
+                        "Cannot create the backup: " + e.getMessage() + ".",
+                        "List the databases: node-agent sql list");
+            }
+            throw e;
+        }
+    }
+}

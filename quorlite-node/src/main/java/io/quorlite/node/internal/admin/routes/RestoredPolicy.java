@@ -1,0 +1,98 @@
+package io.quorlite.node.internal.admin.routes;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.system.RecordKind;
+import io.quorlite.internal.system.RecordKind.Carry;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.cluster.settings.ClusterSettings;
+import io.quorlite.node.internal.cluster.settings.Inventory;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.records.DatastoreWaits;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a running cluster the policy and settings that come with another cluster's data. Blocks. Thread-safe. */
+public record RestoredPolicy(Datastore store, ClusterSettings settings) {
+    static final String PATH = RestoreRoute.PATH + "/policy";
+
+    /** @param records the values in Base64, by name */
+    record PolicyRecords(Map<String, String> records) {}
+
+    /** Requests a running cluster's inventory. Returns null if the node runs a release before 0.5. */
+    public static @Nullable Inventory request(AdminClient node, Duration timeout) {
+        try {
+            return Inventory.of(node.get(PATH, PolicyRecords.class, timeout).records().entrySet().stream()
+                    .map(one -> new SystemRecord(
+                            one.getKey(), Bytes.wrap(Base64.getDecoder().decode(one.getValue())), 1))
+                    .toList());
+        } catch (AgentException e) {
+            if (e.exitCode() != ExitCode.VERSION_SKEW) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    PolicyRecords current() throws InterruptedException {
+        return new PolicyRecords(records().stream()
+                .collect(Collectors.toMap(
+                        SystemRecord::name,
+                        one -> Base64.getEncoder().encodeToString(one.value().unsafeArray()))));
+    }
+
+    private List<SystemRecord> records() throws InterruptedException {
+        DatastoreWaits.awaitResult(store.system().sync(), "reading the cluster's policy");
+        return RecordKind.select(store.system().list(""), Carry.POLICY, Carry.SETTINGS);
+    }
+
+    /**
+     * Adds the items that the cluster lacks. These are ordinary writes after the restore, because the members of all
+     * releases must load a backup identically.
+     *
+     * @param continues the history that the continuous backup is to replace; empty for none
+     */
+    void adopt(Inventory backup, String continues) throws InterruptedException {
+        try {
+            // the members may still be loading the backup
+            var unused = DatastoreWaits.waitUntil(
+                    () -> store.system()
+                            .sync()
+                            .handle((done, failure) -> failure == null)
+                            .join(),
+                    Duration.ofMinutes(10));
+            List<SystemTxn.Change> changes = new ArrayList<>();
+            Map<SettingKey, String> values = new EnumMap<>(SettingKey.class);
+            for (Inventory.Item item : backup.missingIn(Inventory.of(records()), !continues.isEmpty())) {
+                if (item instanceof Inventory.Policy policy) {
+                    changes.add(new SystemTxn.Change(policy.name(), policy.value()));
+                } else if (item instanceof Inventory.Value value) {
+                    values.put(value.key(), value.text());
+                }
+            }
+            if (!continues.isEmpty()) {
+                values.put(SettingKey.BACKUP_CONTINUOUS_CONTINUES, continues);
+            }
+            DatastoreWaits.commitAll(store.system(), changes, "adding the backup's policy");
+            settings.adopt(values);
+        } catch (IOException | AgentException e) {
+            throw new AgentException(
+                    ExitCode.TIMEOUT,
+                    "POLICY_NOT_RESTORED",
+                    "The data was restored, but the backup's quotas, tokens and settings may be missing: "
+                            + e.getMessage(),
+                    "Run the same command again.");
+        }
+    }
+}

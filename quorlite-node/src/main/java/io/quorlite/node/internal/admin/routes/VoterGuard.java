@@ -1,0 +1,30 @@
+package io.quorlite.node.internal.admin.routes;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.records.DatastoreWaits;
+import io.quorlite.replication.Member;
+import io.quorlite.roles.QuorumGuard;
+import java.util.Optional;
+
+/** Checks with the leader that the quorum survives a command that removes, demotes, stops or revokes a voter. Blocks. */
+record VoterGuard(Datastore store) {
+    /**
+     * Throws unless a quorum remains after the action on {@code target}.
+     *
+     * @param forced whether the operator accepts losing the quorum; an action on the last voter is refused regardless
+     * @throws AgentException if the action is unsafe; the message names a safe alternative
+     */
+    void require(QuorumGuard.Action action, Member target, boolean forced) throws InterruptedException {
+        boolean last = store.members().stream().allMatch(member -> member.learner() || member.id() == target.id());
+        if (forced && !last) {
+            return;
+        }
+        Optional<String> refusal =
+                DatastoreWaits.awaitResult(store.memberOrders().refusal(action, target.id()), "checking the quorum");
+        if (refusal.isPresent()) {
+            throw new AgentException(ExitCode.REFUSED_UNSAFE, "QUORUM", refusal.get(), "");
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorlite.node.internal.admin.server;
+
+import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.quorlite.server.internal.flow.ConnectionTimeout;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes a connection whose next request does not arrive completely within the timeout, even if bytes keep arriving.
+ * For a file upload, the timeout applies to each chunk. This handler sits between the request aggregator and the
+ * request handler.
+ */
+final class RequestTimeoutHandler extends ChannelDuplexHandler {
+    private final Limits limits;
+    private final @Nullable UnauthenticatedConnections unauthenticated;
+    private boolean authenticated; // whether the client has authenticated
+    private ConnectionTimeout timeout; // runs only while a request is awaited
+
+    /**
+     * The time that a client has to send a complete request, measured from when it connected or received the previous
+     * response.
+     *
+     * @param unauthenticated the timeout for unauthenticated clients, which includes the TLS handshake
+     * @param authenticated the timeout for authenticated clients
+     */
+    record Limits(Duration unauthenticated, Duration authenticated) {
+        static final Limits DEFAULT = new Limits(Duration.ofSeconds(10), Duration.ofSeconds(60));
+    }
+
+    /**
+     * Creates the handler.
+     *
+     * @param unauthenticated the port's unauthenticated connections; null for a Unix socket, whose clients are all trusted
+     */
+    RequestTimeoutHandler(Limits limits, @Nullable UnauthenticatedConnections unauthenticated) {
+        this.limits = limits;
+        this.unauthenticated = unauthenticated;
+        this.authenticated = unauthenticated == null;
+        this.timeout = new ConnectionTimeout(authenticated ? limits.authenticated() : limits.unauthenticated());
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        if (unauthenticated != null) {
+            unauthenticated.add(ctx.channel());
+        }
+        timeout.restart(ctx);
+        ctx.fireChannelActive();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == UploadHandler.CHUNK_RECEIVED) {
+            timeout.restart(ctx);
+        }
+        boolean handshakeSucceeded = event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess();
+        if (handshakeSucceeded
+                && !authenticated
+                && RequestHandler.caller(ctx.channel()).kind() != AdminCaller.Kind.ANONYMOUS) {
+            untrack(ctx);
+            authenticated = true;
+            timeout.cancel();
+            timeout = new ConnectionTimeout(limits.authenticated());
+            timeout.start(ctx);
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (message instanceof FullHttpRequest) {
+            timeout.cancel();
+            if (unauthenticated != null && !authenticated) {
+                unauthenticated.markBusy(ctx.channel());
+            }
+        }
+        ctx.fireChannelRead(message);
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        var unused = ctx.write(message, promise);
+        if (ctx.channel().isActive()) {
+            if (unauthenticated != null && !authenticated) {
+                unauthenticated.markIdle(ctx.channel());
+            }
+            timeout.restart(ctx);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        untrack(ctx);
+        ctx.fireChannelInactive();
+    }
+
+    private void untrack(ChannelHandlerContext ctx) {
+        if (unauthenticated != null && !authenticated) {
+            unauthenticated.remove(ctx.channel());
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.quorlite.node.internal.cluster.pki;
+
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ExitCode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The role of a certificate's holder in the cluster, encoded in the certificate's OU and SAN URI. */
+public enum CertificateRole {
+    /** The certificate identifies a cluster member, and is accepted on every port. */
+    NODE,
+    /** The certificate identifies a client of the etcd API, such as kube-apiserver. */
+    CLIENT,
+    /** The certificate identifies an operator, and is accepted by the etcd API and the admin API. */
+    ADMIN,
+    /**
+     * The certificate identifies a monitoring system, and may read only metrics and health checks. Releases before 0.3
+     * do not know this role, and reject the certificate on every port.
+     */
+    METRICS;
+
+    /** The roles of the certificates in a node's {@code pki/} directory. */
+    static final List<CertificateRole> ON_NODE = List.of(NODE, CLIENT, ADMIN);
+
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Parses the role of a certificate that {@code certs issue} may create.
+     *
+     * @param source the option or field that supplied the role, for the error message
+     */
+    public static CertificateRole ofExternal(String source, String word) {
+        return of(word).filter(role -> role != NODE)
+                .orElseThrow(() -> new AgentException(
+                        ExitCode.USAGE, source + " must be client, metrics or admin, not '" + word + "'"));
+    }
+
+    static Optional<CertificateRole> of(String word) {
+        return Arrays.stream(values()).filter(role -> role.label().equals(word)).findFirst();
+    }
+}

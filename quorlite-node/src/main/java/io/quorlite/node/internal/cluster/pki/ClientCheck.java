@@ -1,0 +1,68 @@
+package io.quorlite.node.internal.cluster.pki;
+
+import io.quorlite.tls.CertificateCheck;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client certificate check of the etcd and admin ports. Accepts unrevoked certificates of this cluster that have an
+ * allowed role. Thread-safe.
+ */
+public final class ClientCheck implements CertificateCheck {
+    private static final Duration EXPIRY_GRACE = PeerIdentityCheck.EXPIRY_GRACE;
+
+    private final LongSupplier clusterId;
+    private final Set<CertificateRole> roles;
+    private final DenyList denyList;
+    private final InstantSource clock;
+
+    private ClientCheck(LongSupplier clusterId, Set<CertificateRole> roles, DenyList denyList, InstantSource clock) {
+        this.clusterId = clusterId;
+        this.roles = roles;
+        this.denyList = denyList;
+        this.clock = clock;
+    }
+
+    /** Returns the check for the etcd port, which accepts every role. */
+    public static ClientCheck etcd(LongSupplier clusterId, DenyList denyList, InstantSource clock) {
+        return new ClientCheck(clusterId, EnumSet.allOf(CertificateRole.class), denyList, clock);
+    }
+
+    /** Returns the check for the admin port, which accepts admin, node and metrics-only certificates. */
+    public static ClientCheck admin(LongSupplier clusterId, DenyList denyList, InstantSource clock) {
+        return new ClientCheck(
+                clusterId,
+                EnumSet.of(CertificateRole.ADMIN, CertificateRole.NODE, CertificateRole.METRICS),
+                denyList,
+                clock);
+    }
+
+    @Override
+    public @Nullable String refusal(X509Certificate certificate, long memberId) {
+        Optional<LeafIdentity> found = LeafIdentity.of(certificate);
+        if (found.isEmpty()) {
+            return "the certificate (" + certificate.getSubjectX500Principal() + ") does not belong to this cluster";
+        }
+        LeafIdentity identity = found.get();
+        if (identity.clusterId() != clusterId.getAsLong()) {
+            return "the certificate belongs to cluster " + LeafIdentity.hex(identity.clusterId())
+                    + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
+        }
+        if (!roles.contains(identity.role())) {
+            return "a certificate with the role " + identity.role().label() + " is not authorized on this port";
+        }
+        if (denyList.denies(certificate, identity)) {
+            return "its certificate was revoked";
+        }
+        // The handshake rejects expired certificates. An established connection may outlive its certificate by an hour.
+        Instant end = certificate.getNotAfter().toInstant();
+        return clock.instant().isAfter(end.plus(EXPIRY_GRACE)) ? "its certificate expired at " + end : null;
+    }
+}

@@ -1,0 +1,93 @@
+package io.quorlite.node.internal.data.backup;
+
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.node.internal.data.backup.Retention.Stored;
+import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * One cluster's scheduled backups in a directory or S3 prefix that may also contain unrelated files and other clusters'
+ * backups. The backups are identified by name and by the cluster ID in their metadata; all others are left alone.
+ */
+public final class ScheduledFiles {
+    /** The start of every scheduled backup's name. */
+    public static final String PREFIX = "scheduled-";
+
+    /** The age after which an unfinished upload counts as abandoned. Another node may be working on a newer one. */
+    public static final Duration UPLOAD_AGE_MAX = Duration.ofDays(1);
+
+    private static final String TIME = "-\\d{8}-\\d{6}\\.db(\\.enc|\\.zst)?";
+    private static final DateTimeFormatter FILE_NAME_TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private final BackupCatalog catalog;
+    private final long clusterId;
+
+    ScheduledFiles(BackupCatalog catalog, long clusterId) {
+        this.catalog = catalog;
+        this.clusterId = clusterId;
+    }
+
+    /** Returns whether the name marks a scheduled backup of the cluster that the backup belongs to. */
+    public static boolean isScheduledBackup(Stored stored) {
+        return stored.name().matches(prefix(stored.backup().clusterId()) + TIME);
+    }
+
+    /** Returns whether the name is that of any cluster's scheduled backup. */
+    static boolean isScheduledName(String name) {
+        return name.matches(PREFIX + "\\p{XDigit}{8}" + TIME);
+    }
+
+    /**
+     * Returns the name for the next backup, and deletes partial files left by interrupted attempts.
+     *
+     * @param suffix the end of the name, such as {@code .db}
+     * @throws IOException if the directory is missing or the S3 server cannot be used
+     */
+    String next(Instant now, String suffix) throws IOException {
+        String unfinished = prefix(clusterId)
+                + TIME
+                + Pattern.quote(BackupFiles.temporaryPath(Path.of("")).toString());
+        catalog.target()
+                .delete(catalog.target().list("").stream()
+                        .map(StoredObject::name)
+                        .filter(name -> name.matches(unfinished))
+                        .toList());
+        return prefix(clusterId) + "-" + FILE_NAME_TIME.format(now) + suffix;
+    }
+
+    /** Discards the parts of this cluster's uploads that a killed node left. */
+    void discardAbandonedUploads(Instant now) throws IOException {
+        catalog.target().discardUnfinished(prefix(clusterId), now.minus(UPLOAD_AGE_MAX));
+    }
+
+    /**
+     * Deletes all except the newest {@code keep} backups. Never deletes {@code verified}, the backup that was just
+     * verified, or a corrupt backup, which stays for the operator to examine.
+     */
+    void prune(int keep, String verified) throws IOException {
+        List<Stored> stored = new ArrayList<>();
+        for (BackupCatalog.Entry entry : catalog.entries(name -> name.matches(prefix(clusterId) + TIME))) {
+            if (entry.backup() != null && entry.backup().clusterId() == clusterId) {
+                stored.add(new Stored(entry.object().name(), entry.backup()));
+            }
+        }
+        catalog.target()
+                .delete(Retention.surplus(stored, keep, verified).stream()
+                        .map(Stored::name)
+                        .toList());
+    }
+
+    private static String prefix(long clusterId) {
+        return PREFIX + String.format(Locale.ROOT, "%016x", clusterId).substring(0, 8);
+    }
+}

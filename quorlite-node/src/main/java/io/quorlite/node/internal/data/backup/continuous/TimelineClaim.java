@@ -1,0 +1,223 @@
+package io.quorlite.node.internal.data.backup.continuous;
+
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.WrongPassphraseException;
+import io.quorlite.internal.backup.changes.ChangeStreams;
+import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
+import io.quorlite.node.internal.data.backup.format.Envelope;
+import io.quorlite.node.internal.data.backup.format.NotEncryptedException;
+import io.quorlite.node.internal.data.backup.format.PassphraseRequiredException;
+import io.quorlite.node.internal.data.backup.targets.BackupTarget;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the cluster's timeline in the target, and begins one if the target is empty or the cluster descends from one of its timelines. Thread-safe. */
+final class TimelineClaim {
+
+    /**
+     * The timeline that belongs to this cluster, with the marker object that records this ownership in the backup
+     * target.
+     */
+    record Own(BackupTimeline timeline, TargetMarker marker) {}
+
+    /**
+     * Thrown if the cluster's Raft log is not a continuation of the entries in its backup timeline. The cluster then
+     * needs a new history ID.
+     */
+    static final class ForkException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        ForkException(String reason) {
+            super(reason);
+        }
+    }
+
+    private final BackupTarget target;
+    private final BackupKey key;
+    private final String clusterId;
+    private final String continues;
+    private volatile @Nullable Own own;
+
+    /** @param continues see {@link ContinuousSettings#continues} */
+    TimelineClaim(BackupTarget target, BackupKey key, String clusterId, String continues) {
+        this.target = target;
+        this.key = key;
+        this.clusterId = clusterId;
+        this.continues = continues;
+    }
+
+    /**
+     * Returns the cluster's timeline. First writes the {@code TargetMarker} object that reserves the timeline for this
+     * cluster, if necessary.
+     */
+    Own require(UploadState state) throws IOException {
+        return Objects.requireNonNull(find(state, true));
+    }
+
+    /**
+     * Returns the cluster's timeline without writing to the target, or null if the uploader has not yet reserved a
+     * timeline with a {@code TargetMarker} object.
+     */
+    @Nullable Own check(UploadState state) throws IOException {
+        try {
+            return find(state, false);
+        } catch (ForkException e) {
+            return null;
+        }
+    }
+
+    private @Nullable Own find(UploadState state, boolean write) throws IOException {
+        Own known = own;
+        if (known != null
+                && known.marker.history().equals(state.history())
+                && known.marker.equals(readMarker(known.timeline))) {
+            return known;
+        }
+        var unusedEnvelope = key.envelope(); // a missing passphrase file is reported even if the target is empty
+        List<BackupTimeline> timelines = new ArrayList<>(BackupTimeline.allIn(target));
+        Collections.reverse(timelines);
+        TargetMarker newest = null;
+        int next = 1;
+        boolean replaces = false; // whether the operator has named the newest timeline
+        List<Integer> outlivedBy = List.of();
+        for (BackupTimeline timeline : timelines) {
+            TargetMarker stored = readMarker(timeline);
+            TargetMarker marker = stored != null ? stored : recover(timeline, state.progress());
+            if (marker == null) {
+                continue;
+            }
+            replaces |= newest == null && marker.history().equals(continues);
+            if (marker.history().equals(state.history())) {
+                if (replaces) {
+                    throw new ForkException("backup.continuous.continues names the newest timeline");
+                }
+                if (!marker.cluster().equals(clusterId)) {
+                    throw new ForkException("it was replaced by 'recover force-single'");
+                }
+                return stored != null ? accept(timeline, stored) : write ? begin(timeline, marker) : null;
+            }
+            if (!replaces && marker.history().equals(state.parent())) {
+                outlivedBy = timeline.outlivedBy();
+            }
+            next = Math.max(next, timeline.number() + 1);
+            newest = newest == null || isParent(marker, state) ? marker : newest;
+        }
+        if (newest != null) {
+            requireParent(newest, state);
+        }
+        if (!write) {
+            return null;
+        }
+        BackupTimeline begun = new BackupTimeline(target, next);
+        for (int older : outlivedBy) {
+            begun.putOutlivedBy(older); // a trial does not become the real cluster by forking again
+        }
+        return begin(
+                begun,
+                TargetMarker.create(
+                        clusterId, state.history(), UUID.randomUUID().toString(), key.envelope()));
+    }
+
+    private boolean isParent(TargetMarker marker, UploadState state) {
+        return marker.history().equals(state.parent()) || marker.history().equals(continues);
+    }
+
+    private void requireParent(TargetMarker marker, UploadState state) throws IOException {
+        if (!isParent(marker, state)) {
+            throw new IOException(target.location("") + " holds the continuous backup of "
+                    + (marker.cluster().equals(clusterId)
+                            ? "this cluster from before it was recreated"
+                            : "another cluster, " + marker.cluster())
+                    + ". To bring that data back: node-agent restore " + target.location("")
+                    + " --other-cluster. Otherwise set backup.continuous.target to an empty directory or prefix, or make this cluster's"
+                    + " data REPLACE that backup with backup.continuous.continues=" + marker.history());
+        }
+        requireSamePassphrase(marker);
+    }
+
+    /**
+     * Rebuilds the timeline's deleted {@code TargetMarker} object from the header of a base backup or segment. Returns
+     * null if the timeline is empty.
+     */
+    private @Nullable TargetMarker recover(BackupTimeline timeline, @Nullable Progress progress) throws IOException {
+        ChainLink link = timeline.anyLink();
+        if (link == null) {
+            return null;
+        }
+        ChangeStreams.Owner owner;
+        try (InputStream in = timeline.open(link, key.envelope())) {
+            owner = ChangeStreams.ownerOf(in, link.isBase());
+        } catch (WrongPassphraseException | PassphraseRequiredException | NotEncryptedException e) {
+            throw otherPassphrase("is not encrypted with this node's passphrase");
+        }
+        // if the new marker gets the timeline's former ID, the chain continues; a new ID starts a new chain with a base
+        // backup
+        boolean sameChain = progress != null
+                && progress.base() != null
+                && link.isBase()
+                && progress.base().index() == link.lastIndex();
+        return TargetMarker.create(
+                UploadLoop.hex(owner.clusterId()),
+                owner.history(),
+                progress != null && sameChain
+                        ? progress.targetId()
+                        : UUID.randomUUID().toString(),
+                key.envelope());
+    }
+
+    private Own begin(BackupTimeline timeline, TargetMarker marker) throws IOException {
+        var unused = target.putIfAbsent(timeline.key(TargetMarker.NAME), marker.encode());
+        TargetMarker stored = readMarker(timeline);
+        if (stored == null) {
+            throw new IOException(timeline.location(TargetMarker.NAME) + " was written, but cannot be read back");
+        }
+        if (!stored.history().equals(marker.history()) || !stored.cluster().equals(clusterId)) {
+            throw new IOException("another cluster has just written " + timeline.location(TargetMarker.NAME));
+        }
+        return accept(timeline, stored);
+    }
+
+    private Own accept(BackupTimeline timeline, TargetMarker marker) throws IOException {
+        key.matches(requireSamePassphrase(marker));
+        Own found = new Own(timeline, marker);
+        own = found;
+        return found;
+    }
+
+    private @Nullable TargetMarker readMarker(BackupTimeline timeline) throws IOException {
+        try {
+            return TargetMarker.read(timeline);
+        } catch (DamagedBackupException e) {
+            throw new IOException(e.getMessage() + ". Delete it if it is corrupt; the uploader writes it again", e);
+        }
+    }
+
+    /**
+     * Throws if this node's passphrase differs from the target's, because no single passphrase could restore a chain
+     * that was written with both.
+     */
+    private Envelope requireSamePassphrase(TargetMarker marker) throws IOException {
+        Envelope envelope = key.envelope();
+        if (marker.encrypted() != envelope.encrypts()) {
+            throw otherPassphrase((marker.encrypted() ? "is" : "is not") + " encrypted, but this node has "
+                    + (marker.encrypted() ? "no" : "a") + " passphrase");
+        }
+        try {
+            marker.requireKey(envelope);
+            return envelope;
+        } catch (WrongPassphraseException e) {
+            throw otherPassphrase("is encrypted with another passphrase than this node's" + key.peculiarity());
+        }
+    }
+
+    private IOException otherPassphrase(String problem) {
+        return new IOException(target.location("") + " " + problem
+                + ". Correct backup.passphraseFile, or set backup.continuous.target to an empty directory or prefix");
+    }
+}

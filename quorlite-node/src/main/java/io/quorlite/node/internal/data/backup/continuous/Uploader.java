@@ -1,0 +1,316 @@
+package io.quorlite.node.internal.data.backup.continuous;
+
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.WrongPassphraseException;
+import io.quorlite.internal.backup.changes.ChangeFeed;
+import io.quorlite.internal.backup.changes.ChangeFeed.Comparison;
+import io.quorlite.internal.backup.changes.ChangeFeed.Written;
+import io.quorlite.internal.backup.changes.ClockBreak;
+import io.quorlite.internal.support.Loggers;
+import io.quorlite.node.internal.data.backup.continuous.TimelineClaim.ForkException;
+import io.quorlite.node.internal.data.backup.continuous.TimelineClaim.Own;
+import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
+import io.quorlite.node.internal.support.records.DatastoreWaits;
+import io.quorlite.server.internal.grpc.AuditLog;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Adds objects to the cluster's timeline. Each operation blocks, and returns its effect on the {@link UploadState}. Two members may upload at the
+ * same time without harm, because both write the same committed entries. Operations of different kinds may run concurrently.
+ */
+final class Uploader {
+    private static final Logger log = Loggers.getLogger(Uploader.class);
+
+    private final BackupContext context;
+    private final ChangeFeed feed;
+    private final Callable<byte[]> clusterCa;
+
+    private volatile byte @Nullable [] storedCa;
+    private volatile boolean headMissing;
+    private volatile long checkedMillis;
+    private volatile long checkedSteadyMillis;
+
+    // the following fields are used only by the job that uploads segments
+    private @Nullable TargetMarker verified;
+    private long continuesAfter =
+            -1; // the last log index that this member's latest upload reached; -1 if the upload failed
+    private long checkedIndex; // up to this log index, the timeline had no segment from another history
+    private final Set<ChainLink> known = new HashSet<>(); // the segments after checkedIndex that this member wrote
+
+    /** @param clusterCa exports the cluster's CA */
+    Uploader(BackupContext context, Callable<byte[]> clusterCa) {
+        this.context = context;
+        this.feed = context.feed();
+        this.clusterCa = clusterCa;
+    }
+
+    /**
+     * Returns whether it is time to write a head object, which records the last uploaded log index, for segments that
+     * no such object covers yet.
+     */
+    boolean isHeadDue() {
+        return headMissing && isCheckDue();
+    }
+
+    boolean isHeadMissing() {
+        return headMissing;
+    }
+
+    /**
+     * Returns whether it is time to compare the timeline with the log again. Checks the wall clock as well as the
+     * steady clock, because only the wall clock reveals a virtual machine that was rolled back with its memory.
+     */
+    private boolean isCheckDue() {
+        long pause = context.timing().headInterval().toMillis();
+        return context.clock().steadyMillis() - checkedSteadyMillis >= pause
+                || Math.abs(context.clock().millis() - checkedMillis) >= pause;
+    }
+
+    /**
+     * Checks that the log continues the cluster's timeline, and uploads the entries that the timeline lacks.
+     *
+     * @param wanted whether to upload a segment; if false, only the target is checked
+     * @param last whether the node is stopping
+     */
+    UnaryOperator<UploadState> uploadSegment(UploadState state, boolean wanted, boolean last) throws IOException {
+        try {
+            return continueTimeline(context.claim().require(state), state, wanted, last);
+        } catch (ForkException e) {
+            log.warn(
+                    "the continuous backup starts a new timeline, and keeps the old one. The cluster does not continue the old timeline: {}",
+                    e.getMessage());
+            return UploadState::forked;
+        }
+    }
+
+    private UnaryOperator<UploadState> continueTimeline(Own own, UploadState state, boolean wanted, boolean last)
+            throws IOException {
+        Progress progress = state.progress();
+        Progress same =
+                progress != null && progress.targetId().equals(own.marker().id()) ? progress : null;
+        boolean newTarget = !own.marker().equals(verified);
+        boolean resumed = newTarget || same == null || same.uploadedIndex() != continuesAfter;
+        boolean checks = resumed || isCheckDue();
+        continuesAfter = -1;
+        List<ChainLink> found = checks ? requireSameHistory(own.timeline(), same, resumed, newTarget) : List.of();
+        if (newTarget) {
+            storedCa = null;
+            verified = own.marker();
+        }
+        if (same == null || !feed.canContinueAfter(same.uploadedIndex())) {
+            if (same != null) {
+                log.warn(
+                        "the continuous backup has a gap, because the Raft log no longer has the changes that could not be uploaded;"
+                                + " it continues with a new base backup");
+            }
+            Progress restarted =
+                    Progress.startingAfter(own.marker().id(), own.timeline().number(), feed.appliedIndex(), progress);
+            return changed -> changed.withProgress(restarted);
+        }
+        // another uploader may have stopped before it could publish its last segments
+        List<ChainLink> adopted = new Chains(found).segmentsAfter(same.uploadedIndex());
+        long index = adopted.isEmpty()
+                ? same.uploadedIndex()
+                : adopted.get(adopted.size() - 1).lastIndex();
+        Long hash = adopted.isEmpty() ? same.uploadedHash() : null;
+        Stored segment = wanted
+                        && (adopted.isEmpty() || feed.firstChangeAfter(index).isPresent())
+                ? store(
+                        own,
+                        index + 1,
+                        out -> feed.writeSegment(
+                                state.history(), index, hash, context.timing().markWait(), out))
+                : null;
+        long reached = segment == null ? index : segment.link.lastIndex();
+        headMissing |= reached > same.uploadedIndex();
+        if (segment != null) {
+            known.add(segment.link);
+        }
+        if (headMissing && (checks || last)) {
+            own.timeline().putHead(reached);
+            headMissing = false;
+        }
+        continuesAfter = reached;
+        return context.effect(own, before -> {
+            Progress after = before;
+            for (ChainLink link : adopted) {
+                after = after.withSegment(link, 0, null);
+            }
+            return segment == null
+                    ? after
+                    : after.withSegment(segment.link, segment.written.bytes(), segment.written.stateHash());
+        });
+    }
+
+    /**
+     * Finds the segments that this member did not write and the upload state does not mention, checks them against the
+     * Raft log, and returns them. Indexes alone cannot tell a rolled-back cluster that has written again from the
+     * original.
+     */
+    private List<ChainLink> requireSameHistory(
+            BackupTimeline timeline, @Nullable Progress same, boolean resumed, boolean newTarget) throws IOException {
+        List<ChainLink> bases = newTarget || same == null ? timeline.bases() : List.of();
+        long newestBase = bases.isEmpty() ? 0 : bases.get(bases.size() - 1).lastIndex();
+        long uploaded = same == null ? 0 : same.uploadedIndex();
+        List<ChainLink> found = same == null && !bases.isEmpty()
+                ? Stream.ofNullable(timeline.chainsFrom(bases, bases.get(bases.size() - 1), Long.MAX_VALUE)
+                                .last())
+                        .filter(link -> !link.isBase())
+                        .toList()
+                : timeline.segments((resumed ? uploaded : checkedIndex) + 1, Long.MAX_VALUE);
+        long reached = same == null || same.base() == null
+                ? uploaded
+                : Math.max(uploaded, same.base().index());
+        for (ChainLink segment : found) {
+            Comparison comparison = known.contains(segment) ? Comparison.SAME : compare(timeline, segment);
+            if (comparison == Comparison.DIFFERENT
+                    || (comparison == Comparison.UNKNOWN && segment.lastIndex() > uploaded)) {
+                throw new ForkException("its log does not have the entries of " + timeline.location(segment.name())
+                        + ", as after a rollback of its disks");
+            }
+            reached = Math.max(reached, segment.lastIndex());
+        }
+        if (newestBase > reached) {
+            throw new ForkException("it has no record of the newest base backup, as after a rollback of its disks");
+        }
+        known.clear();
+        checkedIndex = uploaded;
+        checkedMillis = context.clock().millis();
+        checkedSteadyMillis = context.clock().steadyMillis();
+        return found;
+    }
+
+    private Comparison compare(BackupTimeline timeline, ChainLink segment) throws IOException {
+        if (segment.lastIndex() > feed.appliedIndex()) {
+            var unused =
+                    DatastoreWaits.awaitOrThrowIo(context.store().checkLinearizable(), "catching up with the leader");
+        }
+        try (InputStream in = timeline.open(segment, context.key().envelope())) {
+            return feed.compare(in);
+        } catch (DamagedBackupException | EOFException | NoSuchFileException e) {
+            return Comparison.UNKNOWN;
+        }
+    }
+
+    /** Uploads a base backup. Call it after {@link #uploadSegment} has succeeded. */
+    UnaryOperator<UploadState> uploadBase(UploadState state) throws IOException {
+        Own own = context.claim().require(state);
+        Stored base = Objects.requireNonNull(store(
+                own, 0, out -> feed.writeBase(state.history(), context.timing().markWait(), out)));
+        log.info(
+                "base backup uploaded file={} revision={}",
+                own.timeline().location(base.link.name()),
+                base.link.revision());
+        AuditLog.ofNode("base-backup", own.timeline().location(base.link.name()));
+        long running = context.runningMillis();
+        return context.effect(
+                own,
+                progress -> progress.withBase(
+                        base.link,
+                        base.written.bytes(),
+                        running,
+                        context.settings().retention()));
+    }
+
+    /** Returns whether the backup should carry the CA, and the target may lack the current one. Does no I/O. */
+    boolean isCaDue() {
+        try {
+            return context.settings().includeCa() && !Arrays.equals(storedCa, clusterCa.call());
+        } catch (Exception e) {
+            return true; // attempt the CA upload, which then reports this error
+        }
+    }
+
+    /**
+     * Clears the cached copy of the uploaded CA, so that the next check reads the backup target. An S3 lifecycle rule
+     * may have deleted the CA there.
+     */
+    void recheckCa() {
+        storedCa = null;
+    }
+
+    /** Uploads the cluster's CA, unless the timeline has it. */
+    UnaryOperator<UploadState> uploadCa(UploadState state) throws Exception {
+        Own own = context.claim().require(state);
+        if (!own.marker().encrypted()) {
+            throw new IOException(
+                    "backup.includeCa needs backup.passphraseFile, because the CA is only stored encrypted");
+        }
+        BackupTimeline timeline = own.timeline();
+        byte[] ca = clusterCa.call();
+        if (!hasCa(timeline, ca)) {
+            boolean first =
+                    timeline.target().find(timeline.key(BackupTimeline.CA)).isEmpty()
+                            && timeline.names(BackupTimeline.LATER_CAS, 0).isEmpty();
+            try (StagedFile file = StagedFile.in(context.staging())) {
+                try (OutputStream out = file.write(context.key().envelope(), BackupTimeline.CA)) {
+                    out.write(ca);
+                }
+                timeline.target()
+                        .put(
+                                timeline.key(
+                                        first
+                                                ? BackupTimeline.CA
+                                                : BackupTimeline.indexed(
+                                                        BackupTimeline.LATER_CAS, feed.appliedIndex())),
+                                file.path());
+            }
+        }
+        storedCa = ca;
+        return UnaryOperator.identity();
+    }
+
+    private boolean hasCa(BackupTimeline timeline, byte[] ca) throws IOException {
+        try {
+            return Arrays.equals(ca, timeline.clusterCa(context.key().envelope()));
+        } catch (DamagedBackupException | WrongPassphraseException e) {
+            return false;
+        }
+    }
+
+    private record Stored(ChainLink link, Written written) {}
+
+    private interface Content {
+        @Nullable Written write(OutputStream out) throws IOException;
+    }
+
+    private @Nullable Stored store(Own own, long firstIndex, Content content) throws IOException {
+        BackupTimeline timeline = own.timeline();
+        try (StagedFile file = StagedFile.in(context.staging())) {
+            Written written;
+            try (OutputStream out = file.write(context.key().envelope(), ChainLink.context(firstIndex))) {
+                written = content.write(out);
+            }
+            if (written == null) {
+                return null;
+            }
+            // store clock breaks before the object, because a restore would misread its times without them
+            for (ClockBreak one : written.breaks()) {
+                timeline.put(one);
+            }
+            for (long index : written.untimed()) {
+                timeline.putUntimed(index);
+            }
+            ChainLink link = new ChainLink(firstIndex, written.lastIndex(), written.millis(), written.revision());
+            String key = timeline.key(link.name());
+            if (!link.isBase() || timeline.target().find(key).isEmpty()) {
+                timeline.target().put(key, file.path());
+            }
+            return new Stored(link, written);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.quorlite.node.internal.runtime;
+
+import io.quorlite.etcd.AccessConfig;
+import io.quorlite.etcd.EtcdServer;
+import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.node.internal.admin.status.LocalNode;
+import io.quorlite.node.internal.admin.status.NodeMetrics;
+import io.quorlite.node.internal.cluster.pki.EtcdCaller;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.MemoryProfile;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.server.internal.grpc.ClientListener;
+import io.quorlite.server.internal.grpc.ConnectionSecurity;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the etcd API server on a node's client addresses, its Unix socket and its metrics and SQL ports. */
+final class ClientPorts {
+    private ClientPorts() {}
+
+    static EtcdServer start(
+            LocalNode node,
+            NodeSettings settings,
+            DataFolder folder,
+            @Nullable Security security,
+            @Nullable FrontEnd frontEnd)
+            throws IOException, InterruptedException {
+        EtcdServerConfig.Builder config = EtcdServerConfig.builder()
+                .electionTimeout(settings.electionTimeout())
+                .requestBytesMax(settings.requestBytesMax())
+                .pageOrigins(settings.pageOrigins());
+        CompletableFuture<EtcdServer> started = new CompletableFuture<>();
+        // Rendering the metrics reads the status of the Raft log and of the disk, so it must not run on an event loop
+        // that serves clients.
+        Supplier<CompletableFuture<String>> nodeMetrics =
+                () -> started.thenApplyAsync(server -> NodeMetrics.text(node, server));
+        EtcdServer server = frontEnd != null
+                ? frontEnd.startServer(node.store(), config.listen(localSocket(folder)), nodeMetrics)
+                : EtcdServer.start(
+                        node.store(),
+                        complete(config, settings, folder, security),
+                        ServerHostSettings.DEFAULT
+                                .withListeners(optionalListeners(settings, security))
+                                .withHostMetrics(nodeMetrics)
+                                .withNativeTls(MemoryProfile.current().equals("standard"))
+                                .withMonitoringOnly(EtcdCaller::isMetricsOnly));
+        started.complete(server);
+        return server;
+    }
+
+    private static EtcdServerConfig complete(
+            EtcdServerConfig.Builder config, NodeSettings settings, DataFolder folder, @Nullable Security security)
+            throws IOException {
+        for (PeerAddress address : settings.listenClient()) {
+            config.listen(address.host(), address.port());
+        }
+        if (security != null) {
+            config.security(
+                    new EtcdServerConfig.Security(security.certificates().tls(), security.etcdCheck()));
+            config.listen(localSocket(folder));
+        }
+        // No login is needed on the Unix socket, which file permissions protect, or with an admin or node certificate.
+        config.access(new AccessConfig(settings.tokens(), AccessConfig.DEFAULT.bcryptCost(), EtcdCaller::of, true));
+        return config.build();
+    }
+
+    private static List<ClientListener> optionalListeners(NodeSettings settings, @Nullable Security security) {
+        List<ClientListener> listeners = new ArrayList<>();
+        PeerAddress metrics = settings.listenMetrics();
+        if (metrics != null) {
+            listeners.add(listener(metrics, null, ClientListener.Protocol.PROBES));
+        }
+        PeerAddress sql = settings.listenSql();
+        if (sql != null && security != null) {
+            listeners.add(listener(
+                    sql,
+                    ConnectionSecurity.withoutClientCertificates(
+                            security.certificates().tls()),
+                    ClientListener.Protocol.SQL_WITH_TOKEN));
+        }
+        return listeners;
+    }
+
+    private static ClientListener listener(
+            PeerAddress address, @Nullable ConnectionSecurity tls, ClientListener.Protocol protocol) {
+        return new ClientListener(
+                new InetSocketAddress(address.host(), address.port()),
+                tls == null,
+                tls,
+                Set.of(protocol),
+                false,
+                Set.of());
+    }
+
+    private static UnixDomainSocketAddress localSocket(DataFolder folder) throws IOException {
+        Files.deleteIfExists(folder.etcdSocket());
+        return UnixDomainSocketAddress.of(folder.etcdSocket());
+    }
+}

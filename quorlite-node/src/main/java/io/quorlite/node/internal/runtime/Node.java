@@ -1,0 +1,369 @@
+package io.quorlite.node.internal.runtime;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.etcd.EtcdServer;
+import io.quorlite.internal.node.HostSettings;
+import io.quorlite.internal.support.Loggers;
+import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.NodeRecord;
+import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.admin.routes.AdminRoutes;
+import io.quorlite.node.internal.admin.routes.BackupRoute;
+import io.quorlite.node.internal.admin.routes.BackupScheduleRoute;
+import io.quorlite.node.internal.admin.routes.ContinuousBackupRoutes;
+import io.quorlite.node.internal.admin.routes.DefragRoute;
+import io.quorlite.node.internal.admin.routes.RestoreRoute;
+import io.quorlite.node.internal.admin.routes.RunningConfiguration;
+import io.quorlite.node.internal.admin.routes.TopRoute;
+import io.quorlite.node.internal.admin.server.AdminCaller.Access;
+import io.quorlite.node.internal.admin.server.AdminServer;
+import io.quorlite.node.internal.admin.server.Routes;
+import io.quorlite.node.internal.admin.server.StatusPage;
+import io.quorlite.node.internal.admin.status.LocalNode;
+import io.quorlite.node.internal.admin.status.StatusSource;
+import io.quorlite.node.internal.cluster.join.Admissions;
+import io.quorlite.node.internal.cluster.join.JoinReconciler;
+import io.quorlite.node.internal.cluster.pki.CaRecords;
+import io.quorlite.node.internal.cluster.settings.ClusterSettings;
+import io.quorlite.node.internal.data.backup.BackupScheduler;
+import io.quorlite.node.internal.data.backup.BackupSettings;
+import io.quorlite.node.internal.data.backup.continuous.ContinuousBackup;
+import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.Version;
+import io.quorlite.node.internal.observe.activity.ActivityLog;
+import io.quorlite.node.internal.observe.activity.Event;
+import io.quorlite.node.internal.observe.activity.UsageSettings;
+import io.quorlite.node.internal.observe.tracing.TraceSettings;
+import io.quorlite.node.internal.observe.tracing.Traces;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * A running node: the datastore, the etcd API server, the admin API and their background tasks. The admin API does not
+ * wait for a leader, so a node without one can still report its status. Components stop in the reverse of their start
+ * order, so that no request reaches a closed store.
+ */
+public final class Node implements AutoCloseable {
+    private static final Logger LOG = Loggers.getLogger(Node.class);
+
+    private final Datastore store;
+    private final EtcdServer server;
+    private final StatusSource status;
+    private final RunningConfiguration configuration;
+    private final Routes routes;
+    private final CompletableFuture<Void> clusterReplaced;
+    private final Deque<AutoCloseable> components;
+
+    private Node(
+            Datastore store,
+            EtcdServer server,
+            StatusSource status,
+            RunningConfiguration configuration,
+            Routes routes,
+            CompletableFuture<Void> clusterReplaced,
+            Deque<AutoCloseable> components) {
+        this.clusterReplaced = clusterReplaced;
+        this.store = store;
+        this.status = status;
+        this.server = server;
+        this.configuration = configuration;
+        this.routes = routes;
+        this.components = components;
+    }
+
+    /** Starts all components. If one fails to start, stops those that were already started. */
+    public static Node start(
+            NodeSettings settings,
+            Configuration configuration,
+            Supplier<Configuration> reloader,
+            @Nullable FrontEnd frontEnd,
+            Hosting hosting)
+            throws IOException, InterruptedException {
+        Deque<AutoCloseable> components = new ArrayDeque<>();
+        try {
+            if (frontEnd != null && register(components, frontEnd).prepare(configuration)) {
+                Configuration restored = reloader.get();
+                return start(
+                        NodeSettings.ofFrontEnd(restored, settings.dataDirectory()),
+                        restored,
+                        reloader,
+                        frontEnd,
+                        hosting,
+                        components);
+            }
+            return start(settings, configuration, reloader, frontEnd, hosting, components);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            closeAll(components);
+            throw e;
+        }
+    }
+
+    private static Node start(
+            NodeSettings settings,
+            Configuration configuration,
+            Supplier<Configuration> reloader,
+            @Nullable FrontEnd frontEnd,
+            Hosting hosting,
+            Deque<AutoCloseable> components)
+            throws IOException, InterruptedException {
+        DataFolder folder = new DataFolder(settings.dataDirectory());
+        Security security = settings.secured() ? Security.open(settings, folder) : null;
+        if (security != null) {
+            security.requireCurrentCluster();
+        }
+
+        Datastore store = register(
+                components,
+                frontEnd == null
+                        ? Datastore.open(datastore(settings, folder, security, hosting), HostSettings.DEFAULT)
+                        : frontEnd.openStore(settings.datastore()));
+        StatusSource.publishStarting(store.membership());
+
+        UpgradeCleanup.deleteOnFinalize(store, folder);
+        register(components, RunFiles.create(folder));
+        hosting.opened(store);
+        if (security != null) {
+            register(components, security).begin(store);
+        }
+        ClusterSettings shared = register(components, ClusterSettings.start(store, folder, configuration));
+        // Register the continuous backup before the client ports, so that it stops after they close and uploads the
+        // last writes.
+        ContinuousBackup continuous = register(
+                components,
+                ContinuousBackup.start(
+                        store, settings.name(), folder, shared, () -> Security.exportCa(security, store)));
+        LocalNode local = local(settings, store, security, frontEnd, hosting);
+        StatusSource status =
+                register(components, new StatusSource(local, frontEnd == null ? null : frontEnd::statusOf));
+        DefragRoute defragmentation = new DefragRoute(local, frontEnd);
+        if (frontEnd != null) {
+            frontEnd.serveStatus(status::local);
+            status.reportWarnings(frontEnd::warnings);
+            frontEnd.serveDefragmentation(defragmentation::defragmentLocally);
+        }
+        EtcdServer server = register(components, ClientPorts.start(local, settings, folder, security, frontEnd));
+        status.serving(server.reachedLimits());
+        UsageSettings.of(configuration).applyTo(server.usage());
+        Admissions admissions = security == null ? null : security.admissions(store);
+        TraceSettings.of(configuration)
+                .ifPresent(tracing -> server.calls()
+                        .listener(register(
+                                components,
+                                Traces.start(
+                                        tracing.endpoint(), tracing.samplesPerMillion(), resourceAttributes(local)))));
+        AdminRoutes.Secured secured = security == null || admissions == null
+                ? null
+                : new AdminRoutes.Secured(
+                        admissions, security.certificates(), register(components, security.rotation(store)));
+        BackupScheduler backupScheduler = register(
+                components,
+                BackupScheduler.start(
+                        store,
+                        settings.name(),
+                        folder.staging(),
+                        () -> BackupSettings.of(shared.ofScheduledBackups(), settings.dataDirectory()),
+                        () -> Security.exportCa(security, store)));
+
+        shared.listen(effective -> {
+            store.historyRetention(RetentionSettings.of(effective));
+            backupScheduler.reload();
+        });
+        NodeRecord known =
+                security == null ? null : new NodeRecord(settings.name(), settings.adminAdvertise(), Version.current());
+        Registration registration = register(components, new Registration(store, known, configuration));
+        RunningConfiguration running = new RunningConfiguration(
+                configuration, reloader, liveSettings(store, server, security, shared, registration, hosting));
+        BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), backupScheduler::settings);
+        ActivityLog activity = register(
+                components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
+        status.reportFsyncs(activity::fsyncs);
+        activity.repeat(server.usage().counters()::tick);
+        activity.repeat(() -> status.space().newWarning().ifPresent(text -> activity.record(Event.Kind.TROUBLE, text)));
+        BackupRoute backups = new BackupRoute(
+                store, () -> activity.record(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
+        Routes routes = AdminRoutes.create(local, status, running, server, secured, defragmentation)
+                .add("GET", BackupScheduleRoute.PATH, Access.READ, schedule::show)
+                .add("POST", BackupScheduleRoute.PATH, Access.OPERATE, schedule::change);
+        backups.addTo(routes, () -> Security.exportCa(security, store));
+        ContinuousBackupRoutes.add(routes, continuous, shared);
+        RestoreRoute.add(
+                routes,
+                store,
+                shared,
+                folder.staging(),
+                revision -> activity.record(
+                        Event.Kind.BACKUP, "all data was restored from a backup; revisions continue from " + revision));
+        StatusPage.add(routes, activity);
+        TopRoute.add(routes, local, server.usage(), status.space());
+        AdminServer admin = register(components, new AdminServer(routes));
+        CompletableFuture<Void> replaced = new CompletableFuture<>();
+        if (security != null && admissions != null) {
+            replaced = register(components, security.watchOldCluster(store)).replaced();
+            JoinReconciler joining = register(components, security.joinReconciler(store, admissions));
+            joining.start();
+            admin.listen(settings.listenAdmin(), security.certificates().tls(), security::caller);
+        }
+        // open the Unix socket last, so that a client that can connect knows that all components have started
+        admin.listen(folder.adminSocket());
+        return new Node(store, server, status, running, routes, replaced, components);
+    }
+
+    /** Returns the OpenTelemetry resource attributes that identify this node. */
+    private static Map<String, String> resourceAttributes(LocalNode node) {
+        return Map.of(
+                "service.name", "quorlite",
+                "service.namespace", NodeRecord.hex(node.store().status().clusterId()),
+                "service.instance.id", node.name(),
+                "service.version", node.version());
+    }
+
+    /** Returns the action that applies a {@linkplain SettingKey.Change#LIVE live} setting to the running node. */
+    private static BiConsumer<SettingKey, Configuration> liveSettings(
+            Datastore store,
+            EtcdServer server,
+            @Nullable Security security,
+            ClusterSettings shared,
+            Registration registration,
+            Hosting hosting) {
+        return (key, settings) -> {
+            switch (key) {
+                case LOG_LEVEL, LOG_FORMAT -> hosting.logSettingsChanged(settings);
+                case ROLE, FAILURE_DOMAIN -> registration.settings(settings);
+                case QUOTA -> store.quotaBytes(settings.size(key));
+                case SQL_QUOTA -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings));
+                case USAGE_COUNTERS, SLOW_REQUEST_THRESHOLD ->
+                    UsageSettings.of(settings).applyTo(server.usage());
+
+                case TLS_SAN -> {
+                    if (security != null) {
+                        security.extraNames(ExtraNames.of(settings));
+                    }
+                }
+                default -> {
+                    if (!key.path().matches("(backup|compaction)\\..*")) {
+                        throw new IllegalStateException("the live setting " + key.path() + " has no action");
+                    }
+                }
+            }
+            shared.reloaded(settings);
+        };
+    }
+
+    private static <T extends AutoCloseable> T register(Deque<AutoCloseable> components, T part) {
+        components.push(part);
+        return part;
+    }
+
+    private static DatastoreConfig datastore(
+            NodeSettings settings, DataFolder folder, @Nullable Security security, Hosting hosting) throws IOException {
+        DatastoreConfig.Builder config = settings.datastore();
+        hosting.configure(config);
+        if (security != null) {
+            config.peerAdvertise(settings.peerAdvertise())
+                    .peerSecurity(security.certificates().peerSecurity())
+                    .roleTargets(settings.targets());
+            if (!folder.hasData()) {
+                JoinTicket.read(folder).ifPresent(ticket -> config.invitation(ticket.invitation()));
+            }
+        }
+        return config.build();
+    }
+
+    private static LocalNode local(
+            NodeSettings settings,
+            Datastore store,
+            @Nullable Security security,
+            @Nullable FrontEnd frontEnd,
+            Hosting hosting) {
+        String admin = security == null ? null : settings.adminAdvertise();
+        return new LocalNode(
+                settings.name(),
+                Version.current(),
+                frontEnd != null
+                        ? frontEnd.addresses()
+                        : new NodeStatus.Addresses(
+                                settings.clientUrls(), settings.listenPeer().toString(), admin),
+                store,
+                store.system(),
+                store.membership(),
+                security == null ? null : security.clientContext(),
+                frontEnd != null
+                        ? frontEnd::certificateExpiry
+                        : () -> security == null ? null : security.certificateExpiry(),
+                hosting::stop);
+    }
+
+    private static ActivityLog.Certificates certificates(Datastore store, @Nullable Security security) {
+        return security == null
+                ? ActivityLog.Certificates.NONE
+                : new ActivityLog.Certificates(
+                        security::certificateExpiry, () -> new CaRecords(store.system()).names());
+    }
+
+    public Datastore store() {
+        return store;
+    }
+
+    /**
+     * Returns a future that completes when the node has stopped: with null after a normal close, or exceptionally with
+     * the reason why the process must exit.
+     */
+    public CompletableFuture<?> ended() {
+        return CompletableFuture.anyOf(store.terminated(), clusterReplaced);
+    }
+
+    /** Returns the cluster's status. Blocks until every member has responded or timed out. */
+    public ClusterStatus cluster() {
+        return status.cluster();
+    }
+
+    public Routes routes() {
+        return routes;
+    }
+
+    public RunningConfiguration configuration() {
+        return configuration;
+    }
+
+    public EtcdServer server() {
+        return server;
+    }
+
+    /** Returns whether a linearizable read succeeds on this node within {@code millis}. */
+    public boolean isReady(long millis) throws InterruptedException {
+        try {
+            store.checkLinearizable().get(millis, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        closeAll(components);
+    }
+
+    private static void closeAll(Deque<AutoCloseable> components) {
+        while (!components.isEmpty()) {
+            try {
+                components.pop().close();
+            } catch (Exception e) {
+                LOG.error("a node component failed to shut down cleanly", e);
+            }
+        }
+    }
+}

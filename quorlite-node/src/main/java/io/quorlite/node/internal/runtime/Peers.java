@@ -1,0 +1,139 @@
+package io.quorlite.node.internal.runtime;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.Loggers;
+import io.quorlite.node.internal.admin.api.NodeRecord;
+import io.quorlite.node.internal.cluster.pki.Revocations;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.support.http.Json;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster's other members, excluding those that were removed or whose certificates were revoked. The list is cached
+ * in the file {@code peers}, so that a starting node knows them before its datastore is open.
+ *
+ * @param clusterId the cluster ID, as 16 hexadecimal digits
+ */
+public record Peers(String clusterId, List<Peer> others) {
+    private static final String FILE = "peers";
+
+    public Peers {
+        Objects.requireNonNull(clusterId);
+        others = List.copyOf(others);
+    }
+
+    /**
+     * Another member of the cluster.
+     *
+     * @param id the member ID, as 16 hexadecimal digits
+     * @param peer the member's peer address
+     * @param admin the member's admin API address; null if it has not registered one
+     */
+    public record Peer(
+            String id, String name, String peer, @Nullable String admin) {
+        public Peer { // the values may come from a corrupt file
+            Objects.requireNonNull(name);
+            var unusedId = Long.parseUnsignedLong(id, 16);
+            var unusedPeer = PeerAddress.parse(peer);
+            var unusedAdmin = admin == null ? null : PeerAddress.parse(admin);
+        }
+    }
+
+    static Peers of(Datastore store) {
+        long self = store.status().replication().memberId();
+        Revocations revocations = new Revocations(store.system(), InstantSource.system());
+        return new Peers(
+                NodeRecord.hex(store.status().clusterId()),
+                store.members().stream()
+                        .filter(member -> member.id() != self
+                                && revocations.revokedSince(member.id()).isEmpty())
+                        .map(member -> peer(store, member))
+                        .toList());
+    }
+
+    private static Peer peer(Datastore store, Member member) {
+        String admin = store.system()
+                .get(NodeRecord.recordName(member.id()))
+                .map(NodeRecord::decode)
+                .map(NodeRecord::admin)
+                .orElse(null);
+        return new Peer(
+                NodeRecord.hex(member.id()), member.name(), member.peerAddress().toString(), admin);
+    }
+
+    /**
+     * Reads the cached member list from the file {@code peers} in the data directory. Returns no peers if the file is missing or corrupt; the running node then writes it again.
+     */
+    public static Peers read(DataFolder folder) throws IOException {
+        Path file = folder.root().resolve(FILE);
+        try {
+            if (Files.exists(file)) {
+                return Json.read(Files.readString(file), Peers.class);
+            }
+        } catch (CharacterCodingException | RuntimeException e) {
+            Loggers.getLogger(Peers.class).warn("ignoring the corrupt file {}; check the disk", file);
+        }
+        return new Peers("", List.of());
+    }
+
+    /**
+     * Returns the other members as cached in the file {@code peers}, for a node whose datastore cannot be opened.
+     * Returns an empty list if the file is unreadable.
+     */
+    public static List<Member> lastKnown(DataFolder folder) {
+        try {
+            return read(folder).others.stream()
+                    .map(other -> new Member(
+                            Long.parseUnsignedLong(other.id, 16), other.name, PeerAddress.parse(other.peer), false))
+                    .toList();
+        } catch (IOException | RuntimeException e) {
+            return List.of();
+        }
+    }
+
+    /** Changes the cached addresses of a stopped node's peers, by member ID. The admin ports stay the same. */
+    public static void move(DataFolder folder, Map<Long, PeerAddress> addresses) throws IOException {
+        Peers before = read(folder);
+        List<Peer> moved = new ArrayList<>();
+        for (Peer other : before.others) {
+            PeerAddress peer = addresses.get(Long.parseUnsignedLong(other.id, 16));
+            String admin = peer == null || other.admin == null
+                    ? other.admin
+                    : new PeerAddress(
+                                    peer.host(), PeerAddress.parse(other.admin).port())
+                            .toString();
+            moved.add(new Peer(other.id, other.name, peer == null ? other.peer : peer.toString(), admin));
+        }
+        if (!moved.isEmpty()) {
+            new Peers(before.clusterId, moved).write(folder);
+        }
+    }
+
+    void write(DataFolder folder) throws IOException {
+        DurableFile.replace(folder.root().resolve(FILE), Json.write(this) + "\n");
+    }
+
+    /** Returns whether anything accepts a TCP connection at the address within the timeout. */
+    public static boolean acceptsConnections(PeerAddress address, int timeoutMillis) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), timeoutMillis);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

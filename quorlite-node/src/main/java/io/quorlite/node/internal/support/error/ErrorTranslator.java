@@ -1,0 +1,86 @@
+package io.quorlite.node.internal.support.error;
+
+import io.quorlite.internal.raft.membership.HistoryConflictException;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import io.quorlite.internal.support.Futures;
+import io.quorlite.members.VersionSkewException;
+import io.quorlite.replication.CorruptLogException;
+import io.quorlite.replication.DiskFullException;
+import io.quorlite.replication.RemovedFromClusterException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+
+/**
+ * Converts exceptions to user-facing messages and exit codes. A message lists each cause once; stack traces are left to
+ * the log.
+ */
+public final class ErrorTranslator {
+    private ErrorTranslator() {}
+
+    /**
+     * Converts any failure to an {@link AgentException}. If the failure already is one, possibly wrapped by a future,
+     * that exception is returned unchanged.
+     */
+    public static AgentException toAgentException(Throwable failure) {
+        Throwable cause = Futures.unwrap(failure);
+        return cause instanceof AgentException error ? error : new AgentException(exitCode(cause), describe(cause));
+    }
+
+    public static ExitCode exitCode(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof AgentException error) {
+                return error.exitCode();
+            }
+            if (cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException) {
+                return ExitCode.CORRUPTION;
+            }
+            if (cause instanceof DiskFullException || cause instanceof InsufficientSpaceException) {
+                // the service manager restarts the node on this exit code, and the node can then use the disk space
+                // that it had reserved
+                return ExitCode.NO_SPACE;
+            }
+            if (cause instanceof VersionSkewException) {
+                return ExitCode.VERSION_SKEW;
+            }
+            if (cause instanceof RemovedFromClusterException || cause instanceof HistoryConflictException) {
+                return ExitCode.CONFLICT; // the systemd unit does not restart the node on this exit code
+            }
+        }
+        return ExitCode.INTERNAL_ERROR;
+    }
+
+    public static String describe(Throwable failure) {
+        StringBuilder text = new StringBuilder();
+        String last = "";
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String message = message(cause);
+            if (!last.contains(message)) {
+                text.append(text.isEmpty() ? "" : ": ").append(message);
+                last = message;
+            }
+        }
+        if (last.endsWith("Cannot assign requested address")) {
+            text.append(". This host does not have that address. If the addresses of an existing cluster have changed:"
+                    + " node-agent recover set-addresses");
+        }
+        return text.toString();
+    }
+
+    private static String message(Throwable cause) {
+        String message = cause.getMessage();
+        if (message == null) {
+            return cause.getClass().getSimpleName();
+        }
+        // The messages of these exceptions contain only the path.
+        return cause instanceof AccessDeniedException
+                ? "permission denied: " + message
+                : cause instanceof NoSuchFileException
+                        ? "no such file or directory: " + message
+                        : cause instanceof FileAlreadyExistsException
+                                ? message + " already exists"
+                                : cause instanceof DirectoryNotEmptyException ? message + " is not empty" : message;
+    }
+}

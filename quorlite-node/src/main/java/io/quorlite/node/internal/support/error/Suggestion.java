@@ -1,0 +1,42 @@
+package io.quorlite.node.internal.support.error;
+
+/**
+ * Formats a command that a message tells the user to run on another host, with a prefix such as {@code [on a member]}.
+ * The CLI adds the user's {@code --data-dir} or {@code --endpoint} to every suggested command that lacks this prefix.
+ * The prefix is part of the message text, so it also works for errors that arrive through the admin API.
+ */
+public final class Suggestion {
+    private static final String MARK_END = "] ";
+
+    /**
+     * The text that precedes a command for other hosts in warnings from release 0.2 nodes, which do not use the
+     * {@code [on HOST]} prefix.
+     */
+    private static final String MARK_OF_0_2 = "on each node: ";
+
+    private Suggestion() {}
+
+    /**
+     * Returns a command for another host, such as {@code [on a member] node-agent add-node}.
+     *
+     * @param host a node's name, or a description such as "each node"
+     * @param arguments the command line after {@code node-agent}
+     */
+    public static String on(String host, String arguments) {
+        return "[on " + host + MARK_END + "node-agent " + arguments;
+    }
+
+    /**
+     * Returns whether the suggested command that starts at {@code index} of {@code text} is meant for another host,
+     * that is, it follows a prefix such as {@code [on a member]}.
+     */
+    public static boolean isForAnotherHost(String text, int index) {
+        return text.startsWith(MARK_END, index - MARK_END.length())
+                || text.regionMatches(true, index - MARK_OF_0_2.length(), MARK_OF_0_2, 0, MARK_OF_0_2.length());
+    }
+
+    /** Quotes a word for a POSIX shell if necessary. */
+    public static String quoted(String word) {
+        return word.matches("[\\p{L}\\p{N}._/:@%+,=~\\[\\]-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}
