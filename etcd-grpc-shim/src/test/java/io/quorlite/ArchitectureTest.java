@@ -97,6 +97,8 @@ class ArchitectureTest {
             .doNotHaveSimpleName("WatchCall")
             .and()
             .doNotHaveSimpleName("KeepAliveStream")
+            .and()
+            .doNotHaveSimpleName("ProtobufVersion")
             .and(DescribedPredicate.not(
                     DescribedPredicate.describe("inside such a class", ArchitectureTest::isInsideServiceOrMapper)))
             .should()

@@ -117,7 +117,7 @@ public final class Datastore implements AutoCloseable {
      * @throws IllegalStateException if the class path has a version of sqlite-jdbc or gRPC that is too old
      */
     public static Datastore open(DatastoreConfig config) throws IOException {
-        return open(config, HostSettings.DEFAULT).with(Callbacks.isolated(config.name()));
+        return open(config, HostSettings.DEFAULT).isolated();
     }
 
     /**
@@ -144,6 +144,15 @@ public final class Datastore implements AutoCloseable {
      */
     public Datastore direct() {
         return with(Callbacks.DIRECT);
+    }
+
+    /**
+     * Returns a view of this member for an application, whose callbacks may block. This method is not API.
+     *
+     * @hidden
+     */
+    public Datastore isolated() {
+        return with(Callbacks.isolated(node.config().name()));
     }
 
     private Datastore with(Callbacks other) {

@@ -13,6 +13,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 /** Enforces the allowed dependencies between the packages of the agent and of the node library. */
 @AnalyzeClasses(
         packages = {"io.quorlite.agent", "io.quorlite.node"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 class ArchitectureTest {
     /** The packages that each package may import, besides {@code support.error}, {@code support.progress} and {@code support.records}. A name includes its subpackages in both modules, and {@code node} also stands for the library's {@code runtime} and {@code setup}. */
     private static final String IMPORTS = """
@@ -62,6 +63,13 @@ class ArchitectureTest {
             support.progress:
             support.records:
             """;
+
+    static final class NoTestJars implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("-tests.jar");
+        }
+    }
 
     @ArchTest
     static void packagesImportOnlyWhatTheTableAllows(JavaClasses classes) {

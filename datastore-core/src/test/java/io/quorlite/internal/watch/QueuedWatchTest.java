@@ -23,7 +23,7 @@ class QueuedWatchTest {
 
     /** A hub that stops at a sink that is not ready, and resumes only when it is told to. */
     private static final class Source implements WatchStream {
-        WatchSink inlet;
+        WatchSink inlet = new Receiver(); // until the stream is opened
         int published;
         int sent;
         boolean lagging;

@@ -285,9 +285,10 @@ public final class RunningNode {
         int tolerated = cluster.faultTolerance();
         int voters = cluster.quorum().voters();
         int healthyVoters = cluster.quorum().healthy();
-        String endpoint =
-                settings.listenClient().get(0).host() + ":" + node.server().port();
-        String url = (settings.secured() ? "https://" : "http://") + endpoint;
+        String endpoint = settings.listenClient().isEmpty()
+                ? ""
+                : settings.listenClient().get(0).host() + ":" + node.server().port();
+        String url = endpoint.isEmpty() ? "its Unix socket" : (settings.secured() ? "https://" : "http://") + endpoint;
         print(String.format(
                 Locale.ROOT,
                 "node %s is ready in %.1f s: etcd API on %s, data in %s, %d %s%s, tolerates %d %s",

@@ -42,6 +42,7 @@ class ModulePathTest {
                         "io.quorlite.etcd",
                         "io.quorlite.jdbc",
                         "io.quorlite.jdbc.session",
+                        "io.quorlite.node",
                         "io.quorlite.remote",
                         "io.quorlite.testkit");
     }

@@ -26,7 +26,8 @@ public final class ApiBaseline {
             "datastore-jdbc",
             "datastore-client",
             "datastore-testkit",
-            "etcd-grpc-shim");
+            "etcd-grpc-shim",
+            "quorlite-node");
 
     private static final Pattern API_CLASS =
             Pattern.compile("io/quorlite/(?!etcd/proto/|(.*/)?internal/)[\\w/$]+\\.class");

@@ -212,7 +212,7 @@ public final class RecoverCommand extends GroupCommand {
                         + " continues as a new timeline. The old one may have later changes of the"
                         + " other members: node-agent backup list " + target + global.dataDirOption()));
             }
-            if (folder.isInitialised()) {
+            if (folder.isInitialised() && !folder.isEmbedded()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
                 progress.say(hint("To add each other node again, run here: node-agent add-node" + global.dataDirOption()

@@ -12,9 +12,9 @@ import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.data.restore.DecryptedFile;
 import io.quorlite.agent.data.restore.RecoverySequence;
 import io.quorlite.agent.data.restore.StoppedRestore;
-import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.backup.RestoreOptions;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.node.internal.admin.api.CreateTokenRequest;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.api.TokenReply;
@@ -23,6 +23,7 @@ import io.quorlite.node.internal.data.backup.VerifiedFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.setup.OldData;
 import io.quorlite.node.internal.setup.RestoredFolder;
@@ -103,6 +104,12 @@ public final class RestoreCommand extends AgentCommand {
                     "Give a stopped or fresh node's new cluster no continuous backup, and not the old backup.directory. Use it for a trial beside the running cluster.")
     boolean noContinueBackup;
 
+    @Option(
+            names = "--no-start",
+            description =
+                    "Do not start a stopped or fresh node after the restore. Use it for a node that an application embeds.")
+    boolean noStart;
+
     @Mixin
     final BackupSource backupSource = new BackupSource();
 
@@ -179,7 +186,7 @@ public final class RestoreCommand extends AgentCommand {
         // a node started by the etcd command may run in a container, where its process is not visible, so check its
         // files
         boolean launched = Files.exists(folder.etcdCommandMarker()) && Files.exists(folder.adminSocket());
-        if (launched || new BackgroundProcess(folder).process().isPresent()) {
+        if (launched || DirectoryHolder.hasNode(folder)) {
             return restoreRunning(folder);
         }
         folder.requireNoEtcdLauncher();
@@ -187,6 +194,7 @@ public final class RestoreCommand extends AgentCommand {
             // finish an interrupted restore first, because the code below reads the node's configuration
             RestoredFolder.finishReplacing(folder);
         }
+        boolean starts = !noStart && !folder.isEmbedded();
         VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file(), source) : null;
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
         NodeSettings node = restored.settings(restored.configuration());
@@ -206,10 +214,34 @@ public final class RestoreCommand extends AgentCommand {
         if (restore.oldData() != null) {
             progress.done("old data", "moved to " + restore.oldData());
         }
+        if (!starts) {
+            report(
+                    progress,
+                    folder,
+                    new NewCluster(folder.clusterId().orElseThrow(), node.name(), storedRevision(folder), false),
+                    restore,
+                    report,
+                    null);
+            return ExitCode.OK;
+        }
         NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         progress.done("node " + status.name() + " started", "revision " + status.revision());
-        report(progress, folder, status, restore, report, node.secured() ? joinToken(restore) : null);
+        report(
+                progress,
+                folder,
+                new NewCluster(status.clusterId(), status.name(), status.revision(), true),
+                restore,
+                report,
+                node.secured() ? joinToken(restore) : null);
         return ExitCode.OK;
+    }
+
+    private record NewCluster(String clusterId, String name, long revision, boolean started) {}
+
+    private static long storedRevision(DataFolder folder) throws IOException {
+        try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
+            return stopped.revision();
+        }
     }
 
     /** Shows the effects of the restore. Returns true, or throws if the operator declines. */
@@ -309,13 +341,16 @@ public final class RestoreCommand extends AgentCommand {
     private void report(
             ProgressLines progress,
             DataFolder folder,
-            NodeStatus status,
+            NewCluster status,
             StoppedRestore restore,
             RecoverySequence.Report report,
             @Nullable TokenReply token) {
         Path aside = restore.oldData();
         String id = LeafIdentity.shortId(status.clusterId());
-        progress.say("Cluster " + id + " is ready, with one node.");
+        progress.say("Cluster " + id
+                + (status.started()
+                        ? " is ready, with one node."
+                        : " is restored, with one node. Start that node or its application."));
         if (!restore.others().isEmpty()) {
             progress.say(hint("The old cluster's other members must not start with their old data: a quorum of them"
                     + " would continue as the old cluster (split brain). Reset those that do not rejoin: "

@@ -55,7 +55,10 @@ final class SalvageCommand extends AgentCommand {
         RestoredFolder.finishReplacing(folder);
         StoppedReplica replica = StoppedReplica.remainsIn(folder);
         List<Member> others = CorruptionAdvice.others(folder);
-        boolean starts = !dryRun && folder.isInitialised() && Files.notExists(folder.etcdCommandMarker());
+        boolean starts = !dryRun
+                && folder.isInitialised()
+                && !folder.isEmbedded()
+                && Files.notExists(folder.etcdCommandMarker());
         if (!dryRun) {
             StoppedRestore.requireStopped(others, "");
         }

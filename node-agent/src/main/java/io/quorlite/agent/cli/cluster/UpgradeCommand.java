@@ -200,7 +200,7 @@ public final class UpgradeCommand extends AgentCommand {
     static final class Run extends BinarySwitchCommand {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
-            folder().requireNoEtcdLauncher();
+            folder().requireOwnProcess();
             if (folder().isInitialised()) { // validate the configuration before stopping the node
                 Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder().config());
                 var unused = NodeSettings.of(configuration, folder().root(), "", "");
@@ -213,6 +213,7 @@ public final class UpgradeCommand extends AgentCommand {
     static final class Rollback extends BinarySwitchCommand {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
+            folder().requireOwnProcess();
             return node.rollBack();
         }
     }

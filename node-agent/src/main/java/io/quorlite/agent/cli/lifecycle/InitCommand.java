@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,8 +93,11 @@ public final class InitCommand extends AgentCommand {
                 caCertificate == null ? "cluster CA created" : "cluster CA taken over",
                 SpkiPin.of(ca).brief() + "  (valid " + years + " years)");
         String socket = "unix://" + folder.etcdSocket();
-        String url = status.addresses().client().get(0);
-        progress.done("node " + status.name() + " started", "etcd API " + socket + ", " + url);
+        List<String> urls = Stream.concat(
+                        Stream.of(socket), status.addresses().client().stream().limit(1))
+                .toList();
+
+        progress.done("node " + status.name() + " started", "etcd API " + String.join(", ", urls));
         String id = LeafIdentity.shortId(status.clusterId());
         progress.say(hint(String.format(
                 Locale.ROOT,
@@ -110,7 +114,7 @@ public final class InitCommand extends AgentCommand {
                         status.name(),
                         status.id(),
                         SpkiPin.of(ca).toString(),
-                        List.of(socket, url),
+                        urls,
                         String.format(Locale.ROOT, "%.1f", seconds)));
         if (global.output == OutputForm.QUIET) {
             out().println(id);

@@ -64,7 +64,7 @@ public final class LifecycleCommands {
         @Override
         public ExitCode execute() throws Exception {
             // check first, so that the node is not stopped if this user cannot start it again
-            folder().requireNoEtcdLauncher();
+            folder().requireOwnProcess();
             new NodeStart(folder()).requireOwner();
             stop(this);
             return start(this, true);
@@ -89,7 +89,7 @@ public final class LifecycleCommands {
             say(command, "already running", running.get().pid(), "");
             return ExitCode.OK;
         }
-        folder.requireNoEtcdLauncher();
+        folder.requireOwnProcess();
         long startNanos = System.nanoTime();
         NodeStatus status = new NodeStart(folder).begin().awaitReady(serving, command.timeout(START_LIMIT));
         String seconds = String.format(Locale.ROOT, " in %.1f s", (System.nanoTime() - startNanos) / 1e9);

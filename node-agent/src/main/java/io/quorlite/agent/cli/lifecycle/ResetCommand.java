@@ -7,6 +7,7 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.setup.OldData;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -43,6 +44,9 @@ public final class ResetCommand extends AgentCommand {
         }
         BackgroundProcess background = new BackgroundProcess(folder);
         Optional<ProcessHandle> running = background.process();
+        if (running.isEmpty() && DirectoryHolder.hasNode(folder)) {
+            throw folder.managedByApplication();
+        }
         if (running.isPresent() && !force) {
             requireSingleNode();
         }

@@ -53,7 +53,7 @@ public final class ServiceCommands {
 
         @Override
         public ExitCode execute() throws Exception {
-            folder().requireNoEtcdLauncher();
+            folder().requireOwnProcess();
             DataFolder folder = folder();
             InitSystem kind = initSystem == null ? InstalledService.initSystem() : initSystem;
             if (kind == InitSystem.NONE) {

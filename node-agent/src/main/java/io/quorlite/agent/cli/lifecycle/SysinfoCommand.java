@@ -2,12 +2,12 @@ package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.FindingLines;
-import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.sysinfo.Finding;
 import io.quorlite.node.internal.host.sysinfo.Finding.Verdict;
 import io.quorlite.node.internal.host.sysinfo.HostChecks;
 import io.quorlite.node.internal.host.sysinfo.Port;
+import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.setup.NodeSetup;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -28,7 +28,7 @@ public final class SysinfoCommand extends AgentCommand {
     public ExitCode execute() throws Exception {
         DataFolder folder = new DataFolder(options.dataDirectory(this, folder().root()));
         NodeSettings node = NodeSettings.of(options.load(this, folder), folder.root(), "", "");
-        boolean runs = new BackgroundProcess(folder).process().isPresent();
+        boolean runs = DirectoryHolder.hasNode(folder);
         List<Port> ports = runs ? List.of() : NodeSetup.ports(node);
         List<Finding> findings = new HostChecks(folder.root(), ports, force).run();
         FindingLines.show(this, "HostReport", findings);

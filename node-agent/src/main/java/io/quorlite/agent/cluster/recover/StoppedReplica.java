@@ -1,6 +1,5 @@
 package io.quorlite.agent.cluster.recover;
 
-import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.salvage.Salvage;
@@ -10,6 +9,7 @@ import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.CorruptionAdvice;
+import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -51,7 +51,7 @@ public record StoppedReplica(DataFolder folder, LogPosition position) {
     }
 
     static void requireStopped(Path directory) throws IOException {
-        if (new BackgroundProcess(new DataFolder(directory)).process().isPresent()) {
+        if (DirectoryHolder.hasNode(new DataFolder(directory))) {
             throw new AgentException(
                     ExitCode.CONFLICT,
                     "RUNS",

@@ -27,6 +27,9 @@ public record NodeStop(DataFolder folder, ProcessHandle process) {
      */
     public static Optional<NodeStop> of(DataFolder folder) throws IOException {
         Optional<ProcessHandle> running = new BackgroundProcess(folder).process();
+        if (running.isEmpty() && folder.isEmbedded()) {
+            throw folder.managedByApplication();
+        }
         running.ifPresent(NodeStop::requireOwn);
         return running.map(process -> new NodeStop(folder, process));
     }

@@ -1,6 +1,5 @@
 package io.quorlite.agent.node.lifecycle;
 
-import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.AdminRoutes;
@@ -14,6 +13,7 @@ import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.setup.NodeSetup;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -42,7 +42,7 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
         Configuration own = Configuration.load(Map.of(), Map.of(), file);
         Map<SettingKey, String> complete = withGroups(wanted, own);
         NodeSettings.of(own.withAssigned(complete), folder.root(), "", "");
-        boolean runs = new BackgroundProcess(folder).process().isPresent();
+        boolean runs = DirectoryHolder.hasNode(folder);
         if (runs && wanted.containsKey(SettingKey.ROLE)) {
             requireArbitersSupported();
         }
@@ -119,7 +119,11 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
             } else if (change.state() == State.APPLIED) {
                 states.put(key, "applied");
             } else {
-                states.put(key, "needs restart: node-agent restart --data-dir " + folder.root());
+                states.put(
+                        key,
+                        folder.isEmbedded()
+                                ? "needs a restart of the application"
+                                : "needs restart: node-agent restart --data-dir " + folder.root());
             }
         }
         share(wanted, states);

@@ -2,6 +2,8 @@ package io.quorlite.node.internal.runtime;
 
 import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,5 +111,20 @@ public final class DirectoryHolder {
                 .flatMap(process -> process.info().command())
                 .map(command -> command.contains("java") || command.contains("node-agent"))
                 .orElse(true);
+    }
+
+    /** Returns whether a node runs in the directory, as the agent or inside an application. */
+    public static boolean hasNode(DataFolder folder) throws IOException {
+        if (agent(folder).isPresent()) {
+            return true;
+        }
+        if (!folder.isEmbedded()) {
+            return false;
+        }
+        try (SocketChannel admin = SocketChannel.open(UnixDomainSocketAddress.of(folder.adminSocket()))) {
+            return true;
+        } catch (IOException stopped) {
+            return false;
+        }
     }
 }

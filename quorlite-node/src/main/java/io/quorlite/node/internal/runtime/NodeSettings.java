@@ -81,6 +81,9 @@ public record NodeSettings(
     public static final int PEER_PORT = 2380;
     public static final int ADMIN_PORT = 2382;
 
+    /** The value of {@code listen.client} with which a node serves clients only on its Unix socket. */
+    public static final String OFF = "off";
+
     /**
      * The lowest value that {@code requests.maxBytes} may be set to. The requests that node-agent's own commands send
      * need this much.
@@ -174,6 +177,9 @@ public record NodeSettings(
 
     private static List<PeerAddress> clientAddresses(Configuration config, String host) {
         List<String> texts = config.texts(SettingKey.LISTEN_CLIENT);
+        if (config.isSecured() && texts.equals(List.of(OFF))) {
+            return List.of();
+        }
         List<PeerAddress> addresses = new ArrayList<>();
         for (String text : texts.isEmpty() ? List.of(new PeerAddress(host, CLIENT_PORT).toString()) : texts) {
             addresses.add(checked(config, SettingKey.LISTEN_CLIENT, text));
@@ -374,12 +380,14 @@ public record NodeSettings(
         return new PeerAddress(advertiseHost, listenAdmin.port()).toString();
     }
 
-    List<String> clientUrls() {
+    public List<String> clientUrls() {
         if (!secured) {
             return listenClient.stream().map(address -> "http://" + address).toList();
         }
-        return List.of(
-                "https://" + new PeerAddress(advertiseHost, listenClient.get(0).port()));
+        return listenClient.stream()
+                .limit(1)
+                .map(first -> "https://" + new PeerAddress(advertiseHost, first.port()))
+                .toList();
     }
 
     /** Returns the datastore configuration for the first member of a new cluster that other nodes can join. */

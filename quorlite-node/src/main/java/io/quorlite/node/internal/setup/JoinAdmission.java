@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -120,10 +119,7 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
                 node.name(),
                 new PeerAddress(node.peerAdvertise().host(), node.listenPeer().port()).toString(),
                 node.certificateHosts(),
-                List.of("https://"
-                        + new PeerAddress(
-                                node.peerAdvertise().host(),
-                                node.listenClient().get(0).port())),
+                node.clientUrls(),
                 Version.current(),
                 node.failureDomain(),
                 0,

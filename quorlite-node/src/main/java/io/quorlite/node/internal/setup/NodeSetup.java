@@ -234,6 +234,10 @@ public final class NodeSetup {
         return NodeSettings.of(configuration(), folder.root(), "", "quorlite-cluster");
     }
 
+    Map<SettingKey, String> settings() {
+        return Map.copyOf(settings);
+    }
+
     Configuration configuration() {
         return Configuration.load(settings, Map.of(), folder.config());
     }
@@ -241,9 +245,11 @@ public final class NodeSetup {
     /** Returns the addresses that {@code node} listens on, each with the option that sets it. */
     public static List<Port> ports(NodeSettings node) {
         List<Port> ports = new ArrayList<>(List.of(
-                new Port(SettingKey.LISTEN_CLIENT.option(), node.listenClient().get(0)),
                 new Port(SettingKey.LISTEN_PEER.option(), node.listenPeer()),
                 new Port(SettingKey.LISTEN_ADMIN.option(), node.listenAdmin())));
+        node.listenClient().stream()
+                .findFirst()
+                .ifPresent(client -> ports.add(0, new Port(SettingKey.LISTEN_CLIENT.option(), client)));
         PeerAddress metrics = node.listenMetrics();
         if (metrics != null) {
             ports.add(new Port(SettingKey.LISTEN_METRICS.option(), metrics));

@@ -68,7 +68,7 @@ public final class OldData {
      * @throws AgentException if any other node is running
      */
     public static void requireStopped(DataFolder folder, boolean reset) throws IOException {
-        boolean running = DirectoryHolder.agent(folder).isPresent();
+        boolean running = DirectoryHolder.hasNode(folder);
         if (running && (reset || !isUnfinishedJoin(folder))) {
             throw new AgentException(
                     ExitCode.CONFLICT,

@@ -135,7 +135,7 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         }
     }
 
-    private static final class LoggedProgress implements ProgressListener {
+    static final class LoggedProgress implements ProgressListener {
         @Override
         public void done(String phase, String label, String text) {
             LOG.info("{} {}", label, text);

@@ -24,9 +24,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
@@ -47,8 +46,14 @@ public final class AdminClient {
     private static final int CONNECT_MILLIS = 3_000;
 
     /** Enforces timeouts by closing the channel, because a Unix socket channel has no timeout of its own. */
-    private static final ScheduledExecutorService TIMEOUT_TIMER =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("admin-call-timeout"));
+    private static final ScheduledThreadPoolExecutor TIMEOUT_TIMER =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("admin-call-timeout"));
+
+    static {
+        TIMEOUT_TIMER.setRemoveOnCancelPolicy(true);
+        TIMEOUT_TIMER.setKeepAliveTime(10, TimeUnit.SECONDS);
+        TIMEOUT_TIMER.allowCoreThreadTimeOut(true);
+    }
 
     private final Endpoint endpoint;
     private final @Nullable SSLContext tls;

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * rejoin                   the join token of a node that is replacing its corrupt data
  * restoring                marks a founder's unfinished restore
  * upgrade/                 the progress of an upgrade, and the data for a rollback
+ * embedded                 marks a node that runs inside an application
  * etcd-command             marks a node that runs as the etcd command
  * etcd-flags               the flags of that command that a return to etcd needs
  * cluster-over             which member replaced the cluster with recover force-single
@@ -152,6 +153,32 @@ public record DataFolder(Path root) {
                     "Start, restart or upgrade the node through its launcher, such as the kubelet or systemd. To restore a"
                             + " backup, start the node first. See docs/guides/etcd-command.md.");
         }
+    }
+
+    /** Returns the file that marks a node that runs inside an application. */
+    public Path embeddedMarker() {
+        return root.resolve("embedded");
+    }
+
+    public boolean isEmbedded() {
+        return Files.exists(embeddedMarker());
+    }
+
+    /** Throws unless {@code node-agent} manages the node's process. */
+    public void requireOwnProcess() {
+        requireNoEtcdLauncher();
+        if (isEmbedded()) {
+            throw managedByApplication();
+        }
+    }
+
+    /** Returns the error for a request to start, stop or upgrade an embedded node. */
+    public AgentException managedByApplication() {
+        return new AgentException(
+                ExitCode.CONFLICT,
+                "EMBEDDED",
+                "The node in " + root + " runs inside an application, so this command cannot manage its process.",
+                "Start, stop or upgrade the application instead.");
     }
 
     public Path config() {

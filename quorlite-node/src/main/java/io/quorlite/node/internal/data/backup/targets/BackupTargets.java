@@ -41,7 +41,13 @@ public final class BackupTargets {
      */
     public static BackupTarget open(String location, S3Settings s3) {
         if (isS3(location)) {
-            return S3Target.open(S3Location.parse(location), s3, S3Limits.DEFAULT);
+            try {
+                return S3Target.open(S3Location.parse(location), s3, S3Limits.DEFAULT);
+            } catch (NoClassDefFoundError e) {
+                throw new IllegalArgumentException(
+                        "backups in S3 need the AWS SDK; add software.amazon.awssdk:s3, sts and apache5-client to the application",
+                        e);
+            }
         }
         return open(Path.of(location));
     }

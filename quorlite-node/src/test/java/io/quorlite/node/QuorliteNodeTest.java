@@ -1,0 +1,146 @@
+package io.quorlite.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.datastore.ReadLevel;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.Op;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.replication.RemovedFromClusterException;
+import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Polling;
+import io.quorlite.testing.RealTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@RealTime
+@Timeout(300)
+class QuorliteNodeTest {
+    private static final Duration WAIT = Duration.ofSeconds(60);
+    private static final Op.Put PUT = Op.Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
+
+    private final Deque<QuorliteNode> started = new ArrayDeque<>();
+
+    @TempDir
+    Path folder;
+
+    private QuorliteNode.Builder node(String name) throws IOException {
+        return QuorliteNode.builder(folder.resolve(name))
+                .name(name)
+                .set("listen.peer", "127.0.0.1:" + FreePorts.drawOne())
+                .set("listen.admin", "127.0.0.1:" + FreePorts.drawOne());
+    }
+
+    private QuorliteNode start(QuorliteNode.Builder builder) throws Exception {
+        started.push(builder.start());
+        return started.getFirst();
+    }
+
+    private QuorliteNode ready(QuorliteNode.Builder builder) throws Exception {
+        start(builder).awaitReady(WAIT);
+        return started.getFirst();
+    }
+
+    private static long keys(QuorliteNode node) {
+        return node.store()
+                .range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE)
+                .join()
+                .count();
+    }
+
+    @AfterEach
+    void close() {
+        started.forEach(QuorliteNode::close);
+    }
+
+    @Test
+    void formsAClusterThatRestartsInAnyOrderAndStopsARemovedNode() throws Exception {
+        QuorliteNode.Builder a = node("a").init();
+        QuorliteNode first = ready(a);
+        String token = first.createJoinToken(Duration.ofMinutes(10), 2);
+        QuorliteNode.Builder b = node("b").join(token);
+        QuorliteNode.Builder c = node("c").join(token).sqlFunction("answer", 0, true, arguments -> 42);
+        ready(b).store().put(PUT).join();
+        try (Connection sql = ready(c).store().databases().dataSource("shop").getConnection();
+                ResultSet row = sql.createStatement().executeQuery("SELECT answer()")) {
+            assertThat(row.next() ? row.getInt(1) : 0).isEqualTo(42);
+        }
+        Polling.await("three voters", () -> first.store().members().stream().noneMatch(member -> member.learner()));
+        assertThat(first.store().members())
+                .hasSize(3)
+                .allMatch(member -> member.clientUrls().isEmpty());
+        close();
+        assertThat(first.terminated()).succeedsWithin(WAIT);
+
+        QuorliteNode third = start(c);
+        assertThatThrownBy(() -> third.awaitReady(Duration.ofMillis(200))).isInstanceOf(TimeoutException.class);
+        assertThat(keys(ready(b))).isEqualTo(1);
+
+        assertThat(ready(a).store()
+                        .memberOrders()
+                        .remove(third.store().recentReplication().memberId())
+                        .join())
+                .isEqualTo(MemberOutcome.DONE);
+        assertThatThrownBy(() -> third.terminated().get(60, TimeUnit.SECONDS))
+                .hasCauseInstanceOf(RemovedFromClusterException.class);
+        assertThatThrownBy(() -> third.awaitReady(WAIT)).hasCauseInstanceOf(RemovedFromClusterException.class);
+        assertThat(new DataFolder(folder.resolve("c")).adminSocket()).doesNotExist();
+    }
+
+    @Test
+    void neverCreatesOrMixesClustersUnasked() throws Exception {
+        assertThatThrownBy(() -> start(node("a"))).hasMessageContainingAll("join(token)", "init()");
+        assertThatThrownBy(() -> start(node("a").init().set("storage.quotaBytes", "much")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("storage.quotaBytes");
+        assertThatThrownBy(() -> node("a").set("tls.mode", "none")).isInstanceOf(IllegalArgumentException.class);
+        assertThat(folder).isEmptyDirectory();
+
+        ready(node("a").init()).close();
+        String token = ready(node("b").init()).createJoinToken(WAIT, 1);
+        assertThatThrownBy(() -> start(node("a").join(token))).hasMessageContaining("another cluster");
+    }
+
+    @Test
+    void takesOverTheLastMemberOfAClusterOfPlainStores() throws Exception {
+        try (LoopbackCluster cluster = new LoopbackCluster(folder, config -> config.clusterToken("shop")).startAll()) {
+            cluster.member(0).put(PUT).join();
+            cluster.stop(0);
+            assertThatThrownBy(() -> start(node("n0").init())).hasMessageContaining("remove all other members");
+
+            Datastore kept = cluster.start(0);
+            Polling.await(
+                    "a read",
+                    () -> kept.checkLinearizable()
+                            .handle((revision, failure) -> failure == null)
+                            .join());
+            for (int other = 1; other < 3; other++) {
+                assertThat(kept.memberOrders()
+                                .remove(cluster.member(other)
+                                        .recentReplication()
+                                        .memberId())
+                                .join())
+                        .isEqualTo(MemberOutcome.DONE);
+            }
+        }
+
+        String token = ready(node("n0").init()).createJoinToken(WAIT, 1);
+        assertThat(keys(ready(node("b").join(token)))).isEqualTo(1);
+    }
+}
