@@ -10,6 +10,7 @@ import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TlsIdentity;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -120,7 +121,11 @@ public final class ConnectionSecurity {
         if (!handshake.isSuccess()) {
             // Do not log clients that just disconnect, as Kubernetes API servers do at startup.
             if (!(handshake.cause() instanceof ClosedChannelException)) {
-                logRejection(channel, handshake.cause().getMessage());
+                // With BoringSSL, only the cause has the trust manager's reason.
+                Throwable failure = handshake.cause();
+                logRejection(
+                        channel,
+                        (failure.getCause() instanceof CertificateException invalid ? invalid : failure).getMessage());
             }
             return false; // the TLS handler closes the channel
         }
