@@ -167,4 +167,17 @@ class EmbeddedNodeTest {
                 .contains(sales);
         assertThat(quorlite(0, "f", "status", "-o", "json").out()).containsPattern("compaction.retention\": ?\"1h");
     }
+
+    @Test
+    void servesAndWarnsWithoutTheSdkForItsS3Target() throws Exception {
+        start("a", "init", "backup.continuous.target=s3://bucket/shop", "backup.s3.endpoint=http://" + address());
+
+        Waiting.until(
+                "the warning",
+                LIMIT,
+                () -> CommandResult.run(
+                                Launcher.path(), folder, "status", "-o", "json", "--data-dir=" + folder.resolve("a"))
+                        .out()
+                        .contains("need the AWS SDK"));
+    }
 }

@@ -44,9 +44,7 @@ public final class BackupTargets {
             try {
                 return S3Target.open(S3Location.parse(location), s3, S3Limits.DEFAULT);
             } catch (NoClassDefFoundError e) {
-                throw new IllegalArgumentException(
-                        "backups in S3 need the AWS SDK; add software.amazon.awssdk:s3, sts and apache5-client to the application",
-                        e);
+                return new TargetWithoutSdk(location);
             }
         }
         return open(Path.of(location));
