@@ -40,7 +40,7 @@ jobs:
         run: |
           apt-get -o Acquire::Retries=3 update -q
           apt-get -o Acquire::Retries=3 install -y -q --no-install-recommends \
-            ca-certificates curl git iproute2 openjdk-17-jdk-headless openssl procps unzip xz-utils
+            ca-certificates curl git iproute2 openjdk-17-jdk-headless openssl procps python3 unzip xz-utils
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
 
       - uses: actions/checkout@v5
