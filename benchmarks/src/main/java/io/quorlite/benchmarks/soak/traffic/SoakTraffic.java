@@ -87,7 +87,8 @@ public final class SoakTraffic implements AutoCloseable {
     /** Starts sending requests at the given rate. */
     public void start(int perSecond) {
         long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
-        long start = System.nanoTime();
+        // Start in the future, or the time to set up the timer would be added to every latency.
+        long start = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(200);
         AtomicLong number = new AtomicLong();
         timer.scheduleAtFixedRate(
                 () -> {
@@ -97,7 +98,7 @@ public final class SoakTraffic implements AutoCloseable {
                     MemberClient api = clients.get(member);
                     workers.get(member).execute(() -> send(api, () -> mix.request(api, next, due)));
                 },
-                0,
+                start - System.nanoTime(),
                 period,
                 TimeUnit.NANOSECONDS);
     }
