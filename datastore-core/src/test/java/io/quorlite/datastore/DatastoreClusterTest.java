@@ -260,7 +260,7 @@ class DatastoreClusterTest {
 
             DatastoreAccess.node(cluster.member(failed)).replica().fatal(new IOException("injected"));
 
-            assertThat(terminated).isCompletedExceptionally();
+            assertThatThrownBy(() -> get(terminated)).hasRootCauseMessage("injected");
             await("another leader", () -> cluster.leader() != failed);
             assertThat(put(cluster.member(cluster.leader()), "b", "2")).isEqualTo(3);
             cluster.stop(failed);

@@ -3,7 +3,6 @@ package io.quorlite.internal.concurrent;
 import io.quorlite.internal.support.DaemonThreads;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -26,6 +25,7 @@ final class CallbackQueue implements Executor {
 
     private record Waiting(Runnable task, long sinceNanos) {}
 
+    private final String threadPrefix;
     private final ThreadPoolExecutor threads;
     private final ScheduledThreadPoolExecutor watchdog;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -34,15 +34,17 @@ final class CallbackQueue implements Executor {
     private @Nullable Object taker;
 
     private boolean checking;
+    private int unfinished;
 
     CallbackQueue(String name) {
+        threadPrefix = name + "-callback-";
         threads = new ThreadPoolExecutor(
                 0,
                 THREADS_MAX,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                DaemonThreads.numbered(name + "-callback-"));
+                DaemonThreads.numbered(threadPrefix));
         watchdog = new ScheduledThreadPoolExecutor(1, DaemonThreads.named(name + "-callback-watchdog"));
         watchdog.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         watchdog.allowCoreThreadTimeOut(true);
@@ -51,6 +53,7 @@ final class CallbackQueue implements Executor {
     /** Queues a task, which must not throw. */
     @Override
     public synchronized void execute(Runnable task) {
+        unfinished++;
         waiting.add(new Waiting(task, System.nanoTime()));
         if (taker == null) {
             startTaker();
@@ -76,6 +79,8 @@ final class CallbackQueue implements Executor {
     }
 
     private synchronized @Nullable Runnable take(Object self) {
+        unfinished--;
+        notifyAll();
         if (taker == self && waiting.isEmpty()) {
             taker = null;
         }
@@ -101,13 +106,15 @@ final class CallbackQueue implements Executor {
         scheduleCheck();
     }
 
-    /** Waits up to a second until the queued tasks have run or are overdue, and lets idle threads exit. Later tasks still run. */
-    void finish() {
-        CountDownLatch reached = new CountDownLatch(1);
-        execute(reached::countDown);
+    /** Waits up to a second until the queued tasks have finished, and lets idle threads exit. Later tasks still run. */
+    synchronized void finish() {
+        int own = Thread.currentThread().getName().startsWith(threadPrefix) ? 1 : 0;
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
         boolean interrupted = Thread.interrupted();
         try {
-            var unused = reached.await(1, TimeUnit.SECONDS);
+            while (unfinished > own && endNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+            }
         } catch (InterruptedException e) {
             interrupted = true;
         }
