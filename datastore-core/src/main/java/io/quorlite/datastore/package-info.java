@@ -47,7 +47,7 @@
  * <h2>Watch</h2>
  *
  * <p>A watch receives every change from a given revision on, in order and exactly once. Its sink is called on the
- * store's threads, so it must only pass the message on and never block:
+ * store's callback threads, one call at a time:
  *
  * <pre>{@code
  * ExecutorService listener = Executors.newSingleThreadExecutor();
@@ -118,7 +118,7 @@
  * <h2>Threads</h2>
  *
  * <p>Every method may be called from any thread. Apart from {@code open}, {@code close} and methods documented as
- * blocking, none blocks. Futures complete on the store's threads, so run slow continuations with {@code thenApplyAsync}
+ * blocking, none blocks. Futures share the store's callback threads, so run slow continuations with {@code thenApplyAsync}
  * and your own executor.
  *
  * <h2>Close</h2>

@@ -21,7 +21,7 @@ class QueuedWatchTest {
     private static final int EVENTS = 200;
     private static final Bytes VALUE = Bytes.wrap(new byte[100_000]);
 
-    /** A hub that stops at a sink that is not ready, and resumes only when it is told to. */
+    /** A hub that stops at a sink that is not ready, and resumes only after {@code sinkReady}. */
     private static final class Source implements WatchStream {
         WatchSink inlet = new Receiver(); // until the stream is opened
         int published;

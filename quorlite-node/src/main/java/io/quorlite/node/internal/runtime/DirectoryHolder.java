@@ -103,7 +103,7 @@ public final class DirectoryHolder {
 
     /**
      * Returns whether the process's executable could be a node, that is, Java or node-agent. It guards against a stale
-     * PID file whose PID another program has reused, on hosts where {@code /proc/locks} cannot show who holds the data
+     * PID file whose PID another program has reused, on hosts where {@code /proc/locks} cannot show which process holds the data
      * directory's lock.
      */
     private static boolean mayBeAgent(long pid) {
