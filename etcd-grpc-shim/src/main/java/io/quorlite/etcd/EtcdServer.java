@@ -6,7 +6,6 @@ import io.quorlite.etcd.internal.ProtobufVersion;
 import io.quorlite.etcd.internal.ServerHostSettings;
 import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.support.NettyVersion;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.server.internal.flow.ReachedLimits;
@@ -56,7 +55,7 @@ public final class EtcdServer implements AutoCloseable {
      */
     public static EtcdServer start(Datastore store, EtcdServerConfig config) throws IOException {
         ProtobufVersion.requireSupported();
-        NettyVersion.requireSupported();
+
         return start(store.direct(), config, ServerHostSettings.DEFAULT);
     }
 

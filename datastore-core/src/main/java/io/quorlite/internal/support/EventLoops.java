@@ -1,12 +1,11 @@
 package io.quorlite.internal.support;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.ServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -30,6 +29,11 @@ public final class EventLoops {
         return start(threads, body -> named.newThread(() -> RequestLoop.run(ThreadExecutorMap::currentExecutor, body)));
     }
 
+    /** Returns whether these event loops serve Unix sockets, which needs Linux. */
+    public static boolean hasUnixSockets() {
+        return Epoll.isAvailable();
+    }
+
     /** Returns the type of listening TCP channel that these event loops serve. */
     public static Class<? extends ServerSocketChannel> serverChannel() {
         return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
@@ -40,8 +44,10 @@ public final class EventLoops {
         return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 
+    @SuppressWarnings("deprecation") // an application's gRPC may have Netty 4.1, which lacks the replacements
     private static EventLoopGroup start(int threads, ThreadFactory factory) {
-        return new MultiThreadIoEventLoopGroup(
-                threads, factory, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        return Epoll.isAvailable()
+                ? new EpollEventLoopGroup(threads, factory)
+                : new NioEventLoopGroup(threads, factory);
     }
 }

@@ -1,12 +1,11 @@
 package io.quorlite.etcd.internal;
 
-import com.google.protobuf.RuntimeVersion;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 
 /** Checks the version of Protobuf, which an embedding application or its framework may have chosen. Stateless. */
 public final class ProtobufVersion {
-    /** The version that the server was built with. The compiler copies these constants. */
-    private static final String NEEDED = RuntimeVersion.MAJOR + "." + RuntimeVersion.MINOR + "." + RuntimeVersion.PATCH;
+    /** The version of the compiler that has generated the messages: {@code protoc.version} in the POM. */
+    private static final String NEEDED = "4.31.1";
 
     private ProtobufVersion() {}
 

@@ -12,6 +12,7 @@ import io.quorlite.jdbc.session.internal.LargeStack;
 import io.quorlite.server.internal.metrics.Descriptors;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -49,6 +50,9 @@ public final class DedicatedLoops implements AutoCloseable {
     private static final long THREAD_MILLIS = 10_000;
 
     private static final int EVENTS_MAX = 4;
+
+    /** False if an application's gRPC has Netty 4.1. {@link DedicatedLoop} cannot be loaded then, and all connections use the shared loops. */
+    private static final boolean SUPPORTED = Channel.class.getResource("IoEventLoop.class") != null;
 
     private final int loopsMax;
     private final ScheduledExecutorService shared;
@@ -108,7 +112,7 @@ public final class DedicatedLoops implements AutoCloseable {
     }
 
     private synchronized @Nullable DedicatedLoop start() {
-        if (closed || open.size() >= loopsMax) {
+        if (!SUPPORTED || closed || open.size() >= loopsMax) {
             return null;
         }
         IoHandlerFactory io = Epoll.isAvailable()
@@ -133,6 +137,11 @@ public final class DedicatedLoops implements AutoCloseable {
     void release(DedicatedLoop loop) {
         open.remove(loop);
         loop.abort();
+    }
+
+    /** Offers a blocking call to a connection's event loop; see {@link DedicatedLoop#offer}. A shared loop accepts none. */
+    public static boolean offer(Executor loop, Runnable call) {
+        return SUPPORTED && loop instanceof DedicatedLoop own && own.offer(call);
     }
 
     /** Returns the number of loops that have a thread. */
@@ -183,6 +192,8 @@ public final class DedicatedLoops implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
-        open.forEach(DedicatedLoop::abort);
+        if (SUPPORTED) {
+            open.forEach(DedicatedLoop::abort);
+        }
     }
 }

@@ -12,7 +12,7 @@ import io.quorlite.jdbc.session.internal.remote.HostedClient;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ClientConnection;
-import io.quorlite.server.internal.loop.DedicatedLoop;
+import io.quorlite.server.internal.loop.DedicatedLoops;
 import java.io.ByteArrayOutputStream;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -114,7 +114,7 @@ public final class SessionService implements BindableService {
             this.loop = ClientConnection.loopOf(call);
             this.client = host.connect(
                     AuthorizedSession.restrict(host.databases(), permissions, observers.apply(CallOrigin.of(call))),
-                    task -> loop instanceof DedicatedLoop own && own.offer(task));
+                    task -> DedicatedLoops.offer(loop, task));
         }
 
         @Override
