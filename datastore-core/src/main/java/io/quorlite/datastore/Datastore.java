@@ -114,10 +114,11 @@ public final class Datastore implements AutoCloseable {
      * @throws IOException if the directory is in use, belongs to another member or cluster, or its contents are
      *     unreadable or corrupt
      * @throws IllegalArgumentException if the configuration is inconsistent
-     * @throws IllegalStateException if the class path has a version of sqlite-jdbc or gRPC that is too old
+     * @throws IllegalStateException if the class path has a version of sqlite-jdbc that is too old
      */
     public static Datastore open(DatastoreConfig config) throws IOException {
-        return open(config, HostSettings.DEFAULT).isolated();
+        return (config.peers().size() > 1 ? new InitialPeers(config).open() : open(config, HostSettings.DEFAULT))
+                .isolated();
     }
 
     /**
@@ -126,11 +127,15 @@ public final class Datastore implements AutoCloseable {
      * @hidden
      */
     public static Datastore open(DatastoreConfig config, HostSettings host) throws IOException {
+        return open(config, host, 0);
+    }
+
+    static Datastore open(DatastoreConfig config, HostSettings host, long invitedClusterId) throws IOException {
         HeapBudget.requireValid();
         var port = host.peerPort();
         MemberNode node = MemberNode.open(
                 config,
-                (same, identity, directory) -> RaftLog.create(same, identity, directory, port),
+                (same, identity, directory) -> RaftLog.create(same, identity, directory, port, invitedClusterId),
                 MemberEnvironment.REAL);
         node.tokens().expireAfter(host.authTokenLifetime());
         EmbeddedNodes.add(node.sql().sessions());
@@ -161,12 +166,13 @@ public final class Datastore implements AutoCloseable {
 
     /**
      * Restores a backup into the data directory of {@code config}, as a new single-node cluster. Afterwards,
-     * {@link #open} it with the same configuration and let other members join.  Blocks.
+     * {@link #open} it with the same configuration and let other members join. If {@code config} has peers, restore on one member only, and
+     * open that member first; the others join it with empty directories. Blocks.
      *
      * @param backup a Quorlite backup or an etcd snapshot; not modified
      * @return the backup's metadata
      * @throws IOException if the backup is corrupt, or the directory already contains data
-     * @throws IllegalArgumentException if {@code config} has peers or is configured to join an existing cluster
+     * @throws IllegalArgumentException if {@code config} lists only one peer, or is configured to join an existing cluster
      */
     public static Backup restore(Path backup, DatastoreConfig config) throws IOException {
         return restore(backup, config, 0);
@@ -194,10 +200,11 @@ public final class Datastore implements AutoCloseable {
     public static Backup restore(Path backup, DatastoreConfig config, long seen, long bumpRevision) throws IOException {
         HeapBudget.requireValid();
         SqliteVersion.requireSupported();
-        return BackupFiles.restore(backup, config.directory(), MemberNode.settings(config), seen, bumpRevision);
+        DatastoreConfig alone = config.peers().size() > 1 ? new InitialPeers(config).alone(null) : config;
+        return BackupFiles.restore(backup, config.directory(), MemberNode.settings(alone), seen, bumpRevision);
     }
 
-    /** Returns the member's components, for tests. */
+    /** Returns the member's components. */
     MemberNode node() {
         return node;
     }

@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param sqlQuotaBytes the limit on the total size of all SQL database files, or 0 for no limit
  * @param sqlOptions the SQL statement timeout, and the application's SQL functions and collations
  * @param historyRetention the key history that automatic compaction retains
+ * @param existingCluster whether a member with several {@code peers} and no data must not found a cluster
  */
 public record DatastoreConfig(
         Path directory,
@@ -76,7 +77,8 @@ public record DatastoreConfig(
         @Nullable RoleTargets roleTargets,
         long sqlQuotaBytes,
         SqlOptions sqlOptions,
-        HistoryRetention historyRetention) {
+        HistoryRetention historyRetention,
+        boolean existingCluster) {
 
     public DatastoreConfig {
         peers = List.copyOf(peers);
@@ -150,7 +152,8 @@ public record DatastoreConfig(
                 roleTargets,
                 sqlQuotaBytes,
                 sqlOptions,
-                HistoryRetention.ALL);
+                HistoryRetention.ALL,
+                false);
     }
 
     /** Creates a configuration with {@link SqlOptions#DEFAULT}. */
@@ -277,6 +280,35 @@ public record DatastoreConfig(
         }
     }
 
+    DatastoreConfig withoutPeers(PeerAddress address, @Nullable Invitation joining) {
+        return new DatastoreConfig(
+                directory,
+                name,
+                clusterToken,
+                List.of(),
+                peerListen,
+                clientUrls,
+                electionTimeout,
+                requestTimeout,
+                quotaBytes,
+                requestBytesMax,
+                operationsMax,
+                applyLagMax,
+                readThreads,
+                logSegmentBytes,
+                logTailEntries,
+                snapshotEntries,
+                watchProgressInterval,
+                address,
+                joining,
+                peerSecurity,
+                roleTargets,
+                sqlQuotaBytes,
+                sqlOptions,
+                historyRetention,
+                existingCluster);
+    }
+
     private static void requirePositive(String name, long value) {
         if (value <= 0) {
             throw new IllegalArgumentException(name + " must be positive: " + value);
@@ -317,6 +349,7 @@ public record DatastoreConfig(
         private @Nullable PeerSecurity peerSecurity;
         private @Nullable RoleTargets roleTargets;
         private long sqlQuotaBytes;
+        private boolean existingCluster;
         private HistoryRetention historyRetention = HistoryRetention.ALL;
         private Duration sqlStatementTimeout = SqlOptions.DEFAULT.statementTimeout();
         private final List<SqlOptions.Function> sqlFunctions = new ArrayList<>();
@@ -344,6 +377,15 @@ public record DatastoreConfig(
          */
         public Builder peers(List<Member> peers) {
             this.peers = List.copyOf(peers);
+            return this;
+        }
+
+        /**
+         * Forbids a member with several peers and an empty directory to found a cluster. {@link Datastore#open} then waits up to the request timeout for a running peer. Set it
+         * after a restore, or to grow a single-node cluster, if the member with the data may start last. Default: false.
+         */
+        public Builder existingCluster(boolean existingCluster) {
+            this.existingCluster = existingCluster;
             return this;
         }
 
@@ -535,7 +577,8 @@ public record DatastoreConfig(
                     roleTargets,
                     sqlQuotaBytes,
                     new SqlOptions(sqlStatementTimeout, sqlFunctions, sqlCollations),
-                    historyRetention);
+                    historyRetention,
+                    existingCluster);
         }
     }
 }

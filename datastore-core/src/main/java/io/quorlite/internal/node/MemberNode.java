@@ -420,6 +420,10 @@ public final class MemberNode implements AutoCloseable {
         return tokens;
     }
 
+    public NodeFailure failure() {
+        return failure;
+    }
+
     public MemberIdentity identity() {
         return directory.identity();
     }

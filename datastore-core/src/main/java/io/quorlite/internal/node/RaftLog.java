@@ -10,7 +10,6 @@ import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.disk.Volume;
-import io.quorlite.internal.support.NettyVersion;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.Replication;
@@ -37,22 +36,25 @@ public final class RaftLog {
 
     public static Replication create(DatastoreConfig config, MemberIdentity identity, DataDirectory directory)
             throws IOException {
-        return create(config, identity, directory, null);
+        return create(config, identity, directory, null, 0);
     }
 
     /**
      * Creates a member's Raft replication, optionally on a peer port that the node agent supplies.
      *
      * @param port see {@link HostSettings#peerPort}
+     * @param invitedClusterId the cluster whose initial members should join this cluster instead, or 0
      */
     public static Replication create(
-            DatastoreConfig config, MemberIdentity identity, DataDirectory directory, @Nullable PeerPort port)
+            DatastoreConfig config,
+            MemberIdentity identity,
+            DataDirectory directory,
+            @Nullable PeerPort port,
+            long invitedClusterId)
             throws IOException {
-        if (identity.networked()) {
-            NettyVersion.requireSupported();
-        }
+
         return new RaftReplication(
-                settings(config, identity, directory).port(port).build());
+                settings(config, identity, directory).port(port).build(), invitedClusterId);
     }
 
     /** Returns the Raft settings that follow from a member's configuration. */

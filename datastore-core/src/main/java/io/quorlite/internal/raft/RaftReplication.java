@@ -85,7 +85,12 @@ public final class RaftReplication implements Replication {
     private boolean closed;
 
     public RaftReplication(RaftConfig config) {
-        this(config, transport(config));
+        this(config, 0);
+    }
+
+    /** @param invitedClusterId see {@link PeerTransportConfig#invitedClusterId} */
+    public RaftReplication(RaftConfig config, long invitedClusterId) {
+        this(config, transport(config, invitedClusterId));
     }
 
     /**
@@ -96,12 +101,13 @@ public final class RaftReplication implements Replication {
         return config.port() == null ? config.self() : MemberRegistry.withoutAddress(config.self());
     }
 
-    private static PeerTransportConfig transport(RaftConfig config) {
+    private static PeerTransportConfig transport(RaftConfig config, long invitedClusterId) {
         int frameBytes = Math.max(
                 FRAME_BYTES, Math.max(config.entryBytesMax(), config.peerEntryBytesMax()) + FRAME_OVERHEAD_BYTES);
         PeerTransportConfig.Builder transport = PeerTransportConfig.builder(
                         config.clusterId(), config.self().id(), config.listen())
                 .port(config.port())
+                .invitedClusterId(invitedClusterId)
                 .frameBytesMax(frameBytes)
                 .outboundBytesMax(Math.max(OUTBOUND_BYTES, 2L * frameBytes));
         RaftConfig.Security security = config.security();
@@ -121,7 +127,7 @@ public final class RaftReplication implements Replication {
 
     /** Creates an instance on a simulated disk and network, for fault injection. */
     RaftReplication(RaftConfig config, RaftEnvironment environment) {
-        this(config, transport(config), environment);
+        this(config, transport(config, 0), environment);
     }
 
     private RaftReplication(RaftConfig config, PeerTransportConfig transportConfig, RaftEnvironment environment) {
@@ -480,12 +486,14 @@ public final class RaftReplication implements Replication {
     };
 
     /** Returns the running member, for white-box tests. */
-    @Nullable RaftMember member() {
+    @Nullable
+    RaftMember member() {
         return member;
     }
 
     /** Returns the transport, or null if the member is not running or has no peer networking. */
-    @Nullable PeerTransport transport() {
+    @Nullable
+    PeerTransport transport() {
         RaftMember running = member;
         return running == null ? null : running.transport();
     }

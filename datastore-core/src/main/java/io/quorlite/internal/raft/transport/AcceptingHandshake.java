@@ -91,7 +91,8 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
 
     private void respond(ChannelHandlerContext ctx, Hello hello) {
         String problem = problem(hello);
-        int status = Hello.REFUSED;
+        boolean probe = hello.toMemberId() == 0;
+        int status = probe && hello.clusterId() == config.invitedClusterId() ? Hello.INVITED : Hello.REFUSED;
         PeerTls tls = config.tls();
         if (problem == null && admission.removed(hello.fromMemberId())) {
             // Check for removal before the certificate. A removed member's certificate is revoked too, but the member
@@ -120,7 +121,11 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
             byte[] reason = Arrays.copyOf(text, Math.min(text.length, Hello.REASON_BYTES_MAX));
             ctx.writeAndFlush(Hello.writeBlock(reply, reason)).addListener(ChannelFutureListener.CLOSE);
             owner.refused(
-                    ctx, "rejected the handshake of member " + MemberIds.text(hello.fromMemberId()) + ": " + problem);
+                    ctx,
+                    probe
+                            ? null
+                            : "rejected the handshake of member " + MemberIds.text(hello.fromMemberId()) + ": "
+                                    + problem);
         }
     }
 

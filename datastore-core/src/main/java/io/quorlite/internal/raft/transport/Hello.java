@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The handshake message: the first message in each direction of a peer connection. Its fixed part must keep this layout
  * in all future protocol versions.
  *
- * @param status {@link #WELCOME}, {@link #EXTENDED}, {@link #REFUSED} or {@link #REMOVED}; only the accepting side sends
- *     the last two
+ * @param status {@link #WELCOME}, {@link #EXTENDED}, {@link #REFUSED}, {@link #REMOVED} or {@link #INVITED}; only the accepting side sends the last three
+ * @param toMemberId 0 in a {@link PeerProbe}
  */
 record Hello(int version, int status, long clusterId, long fromMemberId, long toMemberId) {
     static final int BYTES = 32;
@@ -25,6 +25,9 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
      * side's status, and responds with {@link #WELCOME}.
      */
     static final int EXTENDED = 3;
+
+    /** A refusal that asks an initial member without data to join the sender's cluster instead of founding its own. */
+    static final int INVITED = 4;
 
     static final int REASON_BYTES_MAX = 1024;
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the mutual TLS settings; null for plain text
  * @param certificateCheckMillis the interval at which the certificates of open connections are checked again
  * @param port replaces {@code listen} and {@code tls}; null to use those
+ * @param invitedClusterId the cluster whose initial members should join this cluster instead, or 0
  */
 public record PeerTransportConfig(
         long clusterId,
@@ -37,7 +38,8 @@ public record PeerTransportConfig(
         int refusedDelayMillis,
         @Nullable PeerTls tls,
         int certificateCheckMillis,
-        @Nullable PeerPort port) {
+        @Nullable PeerPort port,
+        long invitedClusterId) {
 
     public PeerTransportConfig {
         if (memberId == 0) {
@@ -90,6 +92,7 @@ public record PeerTransportConfig(
         private int refusedDelayMillis = 2_000;
         private @Nullable PeerTls tls;
         private @Nullable PeerPort port;
+        private long invitedClusterId;
         private int certificateCheckMillis = 2_000;
 
         private Builder(long clusterId, long memberId, PeerAddress listen) {
@@ -153,6 +156,11 @@ public record PeerTransportConfig(
             return this;
         }
 
+        public Builder invitedClusterId(long id) {
+            invitedClusterId = id;
+            return this;
+        }
+
         public PeerTransportConfig build() {
             return new PeerTransportConfig(
                     clusterId,
@@ -168,7 +176,8 @@ public record PeerTransportConfig(
                     refusedDelayMillis,
                     tls,
                     certificateCheckMillis,
-                    port);
+                    port,
+                    invitedClusterId);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.quorlite.internal.storage.directory;
 import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.disk.SpaceReserve;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Member;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public final class DataDirectory implements AutoCloseable {
         this.root = root;
         this.lock = lock;
         this.identity = identity;
-        this.founding = Files.exists(root.resolve(FOUNDING));
+        this.founding = isFounding(root);
         this.beyondFormat1 = format(root).equals(FORMAT_2);
     }
 
@@ -302,6 +302,11 @@ public final class DataDirectory implements AutoCloseable {
         return founding;
     }
 
+    /** Returns {@link #isFounding()} for a directory that is not open. */
+    public static boolean isFounding(Path root) {
+        return Files.exists(root.resolve(FOUNDING));
+    }
+
     /** Returns whether the cluster may use features that version 0.1 does not support, as far as this member knows. */
     public boolean usesFeaturesAfterFirstRelease() {
         return beyondFormat1;
@@ -422,9 +427,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     static void makePrivate(Path directory) throws IOException {
         DurableFile.createDirectories(directory);
-        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-        }
+        FileModes.set(directory, "rwx------");
     }
 
     static boolean hasFiles(Path directory) throws IOException {

@@ -49,7 +49,7 @@ public record MemberIdentity(
     }
 
     /** Creates the identity that {@code settings} would give a member at its first start. */
-    static MemberIdentity of(MemberSettings settings) {
+    public static MemberIdentity of(MemberSettings settings) {
         requireText("name", settings.name());
         requireText("cluster token", settings.clusterToken());
         if (settings.peers().isEmpty()) {
