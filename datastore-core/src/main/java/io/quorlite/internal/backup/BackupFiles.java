@@ -15,6 +15,7 @@ import io.quorlite.internal.storage.directory.MemberSettings;
 import io.quorlite.internal.storage.directory.RestoreRevision;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
@@ -25,7 +26,6 @@ import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Arrays;
 import org.slf4j.Logger;
@@ -102,7 +102,7 @@ public final class BackupFiles {
     /** Creates an empty file with owner-only permissions, replacing any file left by an interrupted attempt. */
     public static void createPrivate(Path file) throws IOException {
         Files.deleteIfExists(file);
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(file, FileModes.of("rw-------"));
     }
 
     /** Returns whether the file starts like a backup: plain, compressed or encrypted. */

@@ -78,7 +78,7 @@ public final class PageStore implements Closeable {
     public static PageStore open(Path file, PageChecksums checksums) throws IOException {
         List<PositionalFile> files = new ArrayList<>();
         try {
-            files.add(PositionalFile.openForReading(file));
+            files.add(PositionalFile.openForWriting(file)); // Windows cannot sync a read-only handle
             files.add(PositionalFile.openForWriting(DatabaseFiles.sibling(file, "-wal")));
             files.add(PositionalFile.openForWriting(DatabaseFiles.sibling(file, "-shm")));
             return new PageStore(files.get(0), files.get(1), files.get(2), checksums);

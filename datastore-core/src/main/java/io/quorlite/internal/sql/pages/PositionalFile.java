@@ -1,11 +1,13 @@
 package io.quorlite.internal.sql.pages;
 
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletionException;
 public final class PositionalFile implements Closeable {
     private final Path path;
     private final RandomAccessFile file;
+    private boolean deleteOnClose;
 
     private PositionalFile(Path path, String mode) throws IOException {
         this.path = path;
@@ -31,6 +34,19 @@ public final class PositionalFile implements Closeable {
     /** Opens a file for reading and writing, creating it if it is missing. */
     public static PositionalFile openForWriting(Path path) throws IOException {
         return new PositionalFile(path, "rw");
+    }
+
+    /** Creates a file whose space is freed when it is closed. {@code path} can be used again at once. */
+    public static PositionalFile openTemporary(Path path) throws IOException {
+        PositionalFile opened = openForWriting(FileModes.POSIX ? path : Files.createTempFile("quorlite", null));
+        opened.deleteOnClose = !FileModes.POSIX;
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            opened.close();
+            throw e;
+        }
+        return opened;
     }
 
     /** Reads {@code length} bytes into the start of {@code target}. Bytes beyond the end of the file read as zeros, as in SQLite. */
@@ -85,5 +101,8 @@ public final class PositionalFile implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         file.close();
+        if (deleteOnClose) {
+            Files.deleteIfExists(path);
+        }
     }
 }

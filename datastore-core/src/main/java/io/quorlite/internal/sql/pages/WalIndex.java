@@ -1,9 +1,11 @@
 package io.quorlite.internal.sql.pages;
 
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -190,5 +192,23 @@ final class WalIndex implements Closeable {
     @Override
     public void close() throws IOException {
         file.close();
+        if (!FileModes.POSIX) {
+            unmap();
+        }
+    }
+
+    /** Releases the mappings without waiting for a garbage collection, because Windows cannot delete or truncate a mapped file. */
+    private synchronized void unmap() throws IOException {
+        ByteBuffer[] mapped = segments;
+        segments = new ByteBuffer[0];
+        try {
+            Field unsafe = Class.forName("sun.misc.Unsafe").getDeclaredField("theUnsafe");
+            unsafe.setAccessible(true);
+            for (ByteBuffer segment : mapped) {
+                unsafe.getType().getMethod("invokeCleaner", ByteBuffer.class).invoke(unsafe.get(null), segment);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("cannot unmap SQLite's wal-index; on Windows, allow the use of sun.misc.Unsafe", e);
+        }
     }
 }

@@ -7,7 +7,6 @@ import io.quorlite.internal.sql.write.Chunks;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -35,7 +34,8 @@ final class StagedChunks {
         final long firstIndex;
         final long term;
 
-        @Nullable PositionalFile content; // the file of the group's chunks; null if the disk was full
+        @Nullable
+        PositionalFile content; // the file of the group's chunks; null if the disk was full
 
         long length;
         int count;
@@ -91,8 +91,7 @@ final class StagedChunks {
 
     private void write(Staged group, byte[] pages) throws IOException {
         if (group.count == 0) {
-            group.content = PositionalFile.openForWriting(file);
-            Files.delete(file);
+            group.content = PositionalFile.openTemporary(file);
         }
         PositionalFile content = group.content;
         if (content == null) {

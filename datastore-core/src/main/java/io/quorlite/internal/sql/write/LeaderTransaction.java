@@ -19,6 +19,7 @@ import io.quorlite.internal.sql.statement.StatementOutcome;
 import io.quorlite.internal.sql.statement.StatementTraits;
 import io.quorlite.internal.sql.statement.StatementTraits.Role;
 import io.quorlite.internal.sql.statement.StatementTraits.Rowid;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.jdbc.session.Description;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -279,7 +280,9 @@ public final class LeaderTransaction implements StatementExecutor {
                 replaceDatabase(FileImage.open(temporary, Files.size(temporary)));
             } finally {
                 writer.setInterruptible(false);
-                Files.deleteIfExists(temporary);
+                if (FileModes.POSIX) { // on Windows, the next VACUUM or start deletes the file, which is still open
+                    Files.deleteIfExists(temporary);
+                }
             }
             writer.begin(!group.enforcesForeignKeys());
             begin();

@@ -3,6 +3,7 @@ package io.quorlite.internal.storage.directory;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -151,7 +152,9 @@ public final class DirectoryLock implements AutoCloseable {
 
     private static String holder(FileChannel channel) throws IOException {
         ByteBuffer content = ByteBuffer.allocate(32);
-        channel.read(content, 0);
+        if (FileModes.POSIX) { // Windows forbids reading a locked file
+            channel.read(content, 0);
+        }
         String pid = new String(content.array(), 0, content.position(), StandardCharsets.US_ASCII).strip();
         return pid.isEmpty()
                 ? "another process"

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.Set;
 
@@ -38,10 +37,7 @@ public final class DurableFile {
      * @param permissions in {@code ls} notation, such as {@code rw-------}
      */
     public static void replace(Path file, String text, String permissions) throws IOException {
-        write(
-                file,
-                text.getBytes(StandardCharsets.UTF_8),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+        write(file, text.getBytes(StandardCharsets.UTF_8), FileModes.of(permissions));
     }
 
     private static void write(Path file, byte[] content, FileAttribute<?>... permissions) throws IOException {
@@ -81,7 +77,7 @@ public final class DurableFile {
 
     /** Atomically copies a small file with its permissions, replacing any existing target. */
     public static void copy(Path from, Path to) throws IOException {
-        write(to, Files.readAllBytes(from), PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(from)));
+        write(to, Files.readAllBytes(from), FileModes.of(FileModes.get(from)));
     }
 
     /** Durably creates a directory and its missing parents, unless it exists. */
@@ -105,8 +101,7 @@ public final class DurableFile {
 
     /** Creates a directory with owner-only permissions, unless it exists. */
     public static void makePrivateDirectory(Path directory) throws IOException {
-        createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        createDirectories(directory, FileModes.of("rwx------"));
     }
 
     /** Syncs the parent directory, which makes the creation, renaming or deletion of {@code file} durable. */
@@ -119,6 +114,9 @@ public final class DurableFile {
 
     /** Syncs {@code directory}, which makes the creation, renaming and deletion of its entries durable. */
     public static void syncDirectory(Path directory) throws IOException {
+        if (!FileModes.POSIX) {
+            return;
+        }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

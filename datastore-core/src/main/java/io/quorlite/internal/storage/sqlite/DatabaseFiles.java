@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.sqlite;
 
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -136,8 +137,6 @@ public final class DatabaseFiles {
         if (directory == null) {
             throw new IOException(file + " has no parent directory");
         }
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.syncDirectory(directory);
     }
 }

@@ -115,7 +115,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
             return new SqliteDatabase<>(
                     file,
                     caches,
-                    FileChannel.open(file, StandardOpenOption.READ),
+                    FileChannel.open(file, StandardOpenOption.WRITE),
                     writer,
                     tables,
                     new ReadPool<>(readers));
@@ -206,6 +206,9 @@ public final class SqliteDatabase<R> implements AutoCloseable {
             config.setOpenMode(SQLiteOpenMode.NOMUTEX);
         }
         config.setBusyTimeout(BUSY_MILLIS);
+        if (System.getProperty("os.name", "").startsWith("Mac")) {
+            config.enableFullSync(true); // a plain fsync leaves the data in the drive's cache
+        }
         config.setCacheSize(-cacheKib);
         config.setGetGeneratedKeys(false); // otherwise sqlite-jdbc runs an extra query after each insert
         // Use a URI, because a path may contain characters that are special in a JDBC URL.
@@ -319,7 +322,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
 
     /** Syncs the WAL. Opening and closing it is harmless: SQLite keeps no locks on that file. */
     void syncWal() throws IOException {
-        try (FileChannel open = FileChannel.open(wal, StandardOpenOption.READ)) {
+        try (FileChannel open = FileChannel.open(wal, StandardOpenOption.WRITE)) {
             open.force(false);
         }
     }
