@@ -34,6 +34,7 @@ class ArchitectureTest {
             cluster.join:       cluster.pki cluster.token host.config support.http
             cluster.pki:
             cluster.recover:    admin cluster.pki host.config node support.http
+            cluster.replicas:   admin.api host.config
             cluster.settings:   data.backup.targets host.config support.http
             cluster.token:      cluster.pki
             cluster.upgrade:    admin data.backup data.migration host.config host.service host.sysinfo node support.http
@@ -41,7 +42,8 @@ class ArchitectureTest {
             data.keys:          admin host.config support.http
             data.migration:     admin cluster.pki data.keys host.config
             data.restore:       admin cluster.pki cluster.settings data.backup data.keys host.config host.service node sql.databases sql.shell support.http support.kubernetes
-            etcd:               admin cluster.pki data.restore host.config node observe.logging support.http
+            embedded:           admin cluster data.restore host.config node
+            etcd:               admin cluster.pki cluster.replicas data.restore host.config node observe.logging support.http
             host.config:
             host.service:       host.config
             host.sysinfo:       host.config
@@ -97,6 +99,9 @@ class ArchitectureTest {
     static final ArchRule theLibraryLeavesTheProcessToItsHost = noClasses()
             .that()
             .resideInAPackage("io.quorlite.node..")
+            // This class has a shutdown hook only during a restore, to delete the decrypted backup.
+            .and()
+            .doNotHaveSimpleName("TemporaryDirectory")
             .should()
             .accessTargetWhere(
                     DescribedPredicate.describe(

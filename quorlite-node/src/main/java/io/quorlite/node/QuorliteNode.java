@@ -6,14 +6,14 @@ import io.quorlite.datastore.ScalarFunction;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.node.internal.admin.api.CreateTokenRequest;
-import io.quorlite.node.internal.admin.api.TokenReply;
-import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.server.AdminCaller;
+import io.quorlite.node.internal.cluster.replicas.Replicas;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.MalformedTokenException;
+import io.quorlite.node.internal.embedded.EmbeddedStart;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.Node;
-import io.quorlite.node.internal.setup.EmbeddedStart;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The node never exits the JVM, handles signals or configures logging. Thread-safe.
  */
 public final class QuorliteNode implements AutoCloseable {
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final int SECRET_LENGTH_MIN = 32;
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(10);
     private static final long POLL_MILLIS = 20;
 
@@ -103,9 +103,7 @@ public final class QuorliteNode implements AutoCloseable {
     public String createJoinToken(Duration lifetime, int uses) throws IOException {
         try {
             var request = new CreateTokenRequest(lifetime.toSeconds(), uses, null, null, "created by the application");
-            return AdminClient.local(folder)
-                    .post("/v1/tokens", request, TokenReply.class, CALL_TIMEOUT)
-                    .token();
+            return node.joins().createToken(request, AdminCaller.LOCAL).token();
         } catch (AgentException e) {
             throw translate(e);
         }
@@ -148,13 +146,15 @@ public final class QuorliteNode implements AutoCloseable {
         return new IOException(error.text());
     }
 
-    /** The settings of a node. A first start needs either {@link #init} or {@link #join}; later starts need neither. Not thread-safe. */
+    /** The settings of a node. A first start needs {@link #init}, {@link #join} or {@link #replicas}. Not thread-safe. */
     public static final class Builder {
         private final DataFolder folder;
         private final Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
         private Consumer<DatastoreConfig.Builder> sql = config -> {};
         private @Nullable JoinToken token;
         private boolean init;
+        private int replicas;
+        private String secret = "";
 
         private Builder(DataFolder folder) {
             this.folder = folder;
@@ -173,6 +173,27 @@ public final class QuorliteNode implements AutoCloseable {
         /** Creates a new cluster if the directory has no node. Use it for one node, and only for its first deployment: after the loss of its directory, that node would create a second, empty cluster. */
         public Builder init() {
             init = true;
+            return this;
+        }
+
+        /**
+         * Makes this one of several identical instances that form and heal their cluster automatically, like the pods of a StatefulSet. Their advertised
+         * hosts differ only in the ordinal, as in {@code shop-0.shop}, and they have the same ports. They also listen on the admin port plus 2.
+         *
+         * <p>{@link #start} waits, without a time limit, until an instance without data has joined. The first instance founds the cluster only after all others
+         * have reported that they are empty, and restores the continuous backup if there is one.
+         *
+         * @param count the number of instances, from 1 to 7
+         * @param secret at least 32 random characters. Any process that has the secret can join, and so read all data
+         */
+        public Builder replicas(int count, String secret) {
+            if (count < 1 || count > Replicas.MAX || secret.strip().length() < SECRET_LENGTH_MIN) {
+                throw new IllegalArgumentException("replicas need a count from 1 to " + Replicas.MAX
+                        + " and a secret of at least " + SECRET_LENGTH_MIN + " random characters, but got " + count
+                        + " and " + secret.strip().length() + " characters");
+            }
+            this.replicas = count;
+            this.secret = secret.strip();
             return this;
         }
 
@@ -219,13 +240,14 @@ public final class QuorliteNode implements AutoCloseable {
          * @throws IllegalArgumentException if the settings are invalid
          */
         public QuorliteNode start() throws IOException, InterruptedException {
-            if (init && token != null) {
+            if (init ? token != null || replicas > 0 : token != null && replicas > 0) {
                 throw new IllegalArgumentException(
-                        "a node cannot both create and join a cluster; call only one of init() and join()");
+                        "a node has one way to find its cluster; call only one of init(), join() and replicas()");
             }
             try {
                 QuorliteNode started = new QuorliteNode(
-                        folder, new EmbeddedStart(folder, Map.copyOf(settings), init, token, sql).start());
+                        folder,
+                        new EmbeddedStart(folder, Map.copyOf(settings), init, token, replicas, secret, sql).start());
                 var unused = started.node
                         .ended()
                         .whenComplete((closed, failure) ->

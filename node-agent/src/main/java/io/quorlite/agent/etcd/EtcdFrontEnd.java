@@ -14,7 +14,6 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.MAX_CONCURRENT_STREAMS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.MAX_LEARNERS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.WAL_DIR;
 
-import io.quorlite.agent.data.restore.FounderRestore;
 import io.quorlite.agent.etcd.flags.EtcdUrl;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
@@ -44,6 +43,11 @@ import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.routes.DefragRoute;
 import io.quorlite.node.internal.admin.routes.DefragRoute.DefragResult;
+import io.quorlite.node.internal.cluster.replicas.ClusterListing;
+import io.quorlite.node.internal.cluster.replicas.JoinResponse;
+import io.quorlite.node.internal.cluster.replicas.ReplicaKeeper;
+import io.quorlite.node.internal.cluster.replicas.Replicas;
+import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
@@ -112,7 +116,7 @@ final class EtcdFrontEnd implements FrontEnd {
         this.folder = folder;
         this.listeners = listeners;
         this.systemdSocket = systemdSocket;
-        this.replicas = Replicas.of(flags);
+        this.replicas = EtcdReplicas.of(flags);
         this.clientUrls =
                 flags.urls(ADVERTISE_CLIENT_URLS).stream().map(EtcdUrl::text).toList();
         if (clientUrls.isEmpty()) {
@@ -172,7 +176,7 @@ final class EtcdFrontEnd implements FrontEnd {
         if (own == null
                 || replicas.isEmpty()
                 || replicas.get()
-                        .confirmedListings(own.clusterId(), listeners.peers().client())
+                        .confirmedListings(own.clusterId(), new EtcdReplicas(listeners.peers()))
                         .isEmpty()) {
             return false;
         }
@@ -216,7 +220,7 @@ final class EtcdFrontEnd implements FrontEnd {
         }
         placeholder = Placeholder.keep(folder.root());
         peers.routes().put(ClusterListing.PATH, () -> Reply.text(200, Json.write(ClusterListing.of(store))));
-        keeper = replicas.map(declared -> ReplicaKeeper.start(declared, store, peers))
+        keeper = replicas.map(declared -> new EtcdReplicas(peers).keep(declared, store))
                 .orElse(null);
         return store;
     }
@@ -249,10 +253,7 @@ final class EtcdFrontEnd implements FrontEnd {
         boolean replaced = replicas.isPresent()
                 ? removed
                         || replicas.get()
-                                .isDropped(
-                                        own.clusterId(),
-                                        own.memberId(),
-                                        listeners.peers().client())
+                                .isDropped(own.clusterId(), own.memberId(), new EtcdReplicas(listeners.peers()))
                 : (removed || wiped) && MemberBootstrap.isAddedAgain(flags, own, listeners.peers());
         if (replaced) {
             try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
@@ -271,7 +272,7 @@ final class EtcdFrontEnd implements FrontEnd {
             Datastore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
             throws IOException, InterruptedException {
         if (keeper != null && isFirstStart()) {
-            keeper.awaitMajority();
+            keeper.awaitMajority(Replicas.MAX);
         }
         if (probes != null) {
             probes.close();
@@ -418,6 +419,7 @@ final class EtcdFrontEnd implements FrontEnd {
     @Override
     public void close() {
         if (keeper != null) {
+            listeners.peers().routes().remove(JoinResponse.PATH);
             keeper.close();
         }
         if (probes != null) {

@@ -7,10 +7,7 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_STATE;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_TOKEN;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 
-import io.quorlite.agent.data.restore.FounderRestore;
-import io.quorlite.agent.data.restore.RecoverySequence;
 import io.quorlite.agent.data.restore.SurvivorRecovery;
-import io.quorlite.agent.etcd.ClusterListing.Listed;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.flags.UnsupportedFlag;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
@@ -20,6 +17,11 @@ import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.node.internal.cluster.replicas.ClusterListing;
+import io.quorlite.node.internal.cluster.replicas.ClusterListing.Listed;
+import io.quorlite.node.internal.cluster.replicas.Replicas;
+import io.quorlite.node.internal.data.restore.FounderRestore;
+import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
@@ -70,9 +72,9 @@ record MemberBootstrap(
         }
         DurableFile.delete(folder.root()
                 .resolve(FORCE_NEW_CLUSTER.key())); // a leftover force-new-cluster request must not apply to later data
-        Optional<Replicas> replicas = Replicas.of(flags);
+        Optional<Replicas> replicas = EtcdReplicas.of(flags);
         if (replicas.isPresent()) {
-            MemberBootstrap bootstrap = new ReplicaBootstrap(replicas.get(), port, folder, founder).await();
+            MemberBootstrap bootstrap = new EtcdReplicas(port).bootstrap(replicas.get(), folder, founder);
             return founder.hasRestored() ? resume(flags, folder) : bootstrap;
         }
         flags.unsupported().forEach((flag, value) -> {
@@ -118,13 +120,14 @@ record MemberBootstrap(
             InitialCluster cluster, String token, EtcdPeerPort port, @Nullable AgentException objection)
             throws InterruptedException {
         Member self = cluster.self();
-        List<ClusterListing> listings = ClusterListing.fetchAll(port.client(), cluster.otherAddresses());
+        List<ClusterListing> listings = PeerListings.fetchAll(port.client(), cluster.otherAddresses());
         if (objection != null && listings.isEmpty()) {
             throw objection;
         }
         for (ClusterListing listing : listings) {
             Optional<Listed> founder = listing.member(self.id());
-            Optional<Listed> added = founder.isPresent() ? Optional.empty() : listing.at(self.peerAddress());
+            Optional<Listed> added =
+                    founder.isPresent() ? Optional.empty() : PeerListings.at(listing, self.peerAddress());
             if (added.isPresent()) {
                 return invited(token, self.peerAddress(), listing, added.get());
             }
@@ -159,9 +162,9 @@ record MemberBootstrap(
     static boolean isAddedAgain(FlagValues flags, MemberIdentity own, EtcdPeerPort port) throws InterruptedException {
         try {
             InitialCluster cluster = InitialCluster.of(flags, port.usesTls());
-            return ClusterListing.fetchAll(port.client(), cluster.otherAddresses()).stream()
+            return PeerListings.fetchAll(port.client(), cluster.otherAddresses()).stream()
                     .filter(listing -> listing.member(own.memberId()).isEmpty())
-                    .flatMap(listing -> listing.at(cluster.self().peerAddress()).stream())
+                    .flatMap(listing -> PeerListings.at(listing, cluster.self().peerAddress()).stream())
                     .anyMatch(member -> !member.started());
         } catch (AgentException e) { // not fatal: a member with data needs no valid --initial-cluster
             LOG.debug("cannot query the members in {}", INITIAL_CLUSTER, e);
@@ -201,9 +204,9 @@ record MemberBootstrap(
         do {
             for (Member peer : cluster.others()) {
                 try {
-                    ClusterListing listing = ClusterListing.fetch(port.client(), peer.peerAddress());
+                    ClusterListing listing = PeerListings.fetch(port.client(), peer.peerAddress());
                     listed = true;
-                    Optional<Listed> member = listing.at(address);
+                    Optional<Listed> member = PeerListings.at(listing, address);
                     if (member.isPresent()) {
                         return invited(token, address, listing, member.get());
                     }

@@ -3,6 +3,7 @@ package io.quorlite.agent.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.node.internal.cluster.replicas.Replicas;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +19,8 @@ class ReplicasTest {
     @Test
     void derivesThePeersFromTheNameAndReadsTheFileAgain(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("replicas"), "3\n");
-        Replicas replicas =
-                Replicas.of(EtcdFlags.of(POD + "--quorlite-replicas=" + file)).orElseThrow();
+        Replicas replicas = EtcdReplicas.of(EtcdFlags.of(POD + "--quorlite-replicas=" + file))
+                .orElseThrow();
         Files.writeString(file, "5");
 
         assertThat(replicas.count()).isEqualTo(5);
@@ -38,6 +39,6 @@ class ReplicasTest {
             --quorlite-replicas=3 --initial-advertise-peer-urls=https://db-10.a:1   | --peer-trusted-ca-file
             """)
     void refusesFlagsThatDoNotFit(String flags, String message) {
-        assertThatThrownBy(() -> Replicas.of(EtcdFlags.of(POD + flags))).hasMessageContaining(message);
+        assertThatThrownBy(() -> EtcdReplicas.of(EtcdFlags.of(POD + flags))).hasMessageContaining(message);
     }
 }

@@ -1,6 +1,5 @@
 package io.quorlite.agent.admin.operations;
 
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.agent.support.progress.InterruptOnExit;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -12,6 +11,7 @@ import io.quorlite.node.internal.data.backup.BackupWriter;
 import io.quorlite.node.internal.data.backup.VerifiedFile;
 import io.quorlite.node.internal.data.backup.format.Packing;
 import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.progress.ProgressListener;

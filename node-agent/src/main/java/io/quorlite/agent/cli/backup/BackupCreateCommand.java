@@ -8,7 +8,6 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.S3Options;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
-import io.quorlite.agent.data.restore.RestoreChanges;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.internal.backup.Passphrase;
@@ -21,6 +20,7 @@ import io.quorlite.node.internal.data.backup.VerifiedFile;
 import io.quorlite.node.internal.data.backup.format.Packing;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.data.backup.targets.S3Location;
+import io.quorlite.node.internal.data.restore.RestoreChanges;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -67,7 +67,8 @@ final class BackupCreateCommand extends AgentCommand {
             names = "--passphrase-file",
             paramLabel = "FILE",
             description = "Encrypt the backup with the passphrase in the first line of this file.")
-    @Nullable Path passphraseFile;
+    @Nullable
+    Path passphraseFile;
 
     @Option(
             names = "--without",

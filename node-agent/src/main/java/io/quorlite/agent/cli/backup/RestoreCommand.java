@@ -9,9 +9,7 @@ import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.lifecycle.ConfigOptions;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
-import io.quorlite.agent.data.restore.DecryptedFile;
-import io.quorlite.agent.data.restore.RecoverySequence;
-import io.quorlite.agent.data.restore.StoppedRestore;
+import io.quorlite.agent.data.restore.NodeHeap;
 import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
@@ -20,6 +18,9 @@ import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.api.TokenReply;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.data.backup.VerifiedFile;
+import io.quorlite.node.internal.data.restore.DecryptedFile;
+import io.quorlite.node.internal.data.restore.RecoverySequence;
+import io.quorlite.node.internal.data.restore.StoppedRestore;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.SettingKey;
@@ -91,7 +92,8 @@ public final class RestoreCommand extends AgentCommand {
             paramLabel = "N",
             description = "Continue at the backup's revision plus N (default: at least a billion higher, derived"
                     + " from the current time).")
-    @Nullable Long bumpRevision;
+    @Nullable
+    Long bumpRevision;
 
     @Option(
             names = "--new-ca",
@@ -203,6 +205,7 @@ public final class RestoreCommand extends AgentCommand {
                 decrypted,
                 source,
                 new StoppedRestore.Choices(bump(), newCa, noContinueBackup, force || othersRunning));
+        NodeHeap.requireFits(folder, restore.indexBytes());
         ProgressLines progress = new ProgressLines(this);
         RecoverySequence.Report report =
                 RecoverySequence.run(restore, () -> !dryRun && confirm(progress, restored, restore));

@@ -1,13 +1,13 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.data.keys.ScratchSpace;
-import io.quorlite.agent.data.restore.BackupOpener;
-import io.quorlite.agent.data.restore.DecryptedFile;
 import io.quorlite.agent.data.restore.RecoveryTimeParser;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.node.internal.data.backup.BackupSettings;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
+import io.quorlite.node.internal.data.restore.BackupOpener;
+import io.quorlite.node.internal.data.restore.DecryptedFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -28,17 +28,20 @@ public final class BackupSource {
             description =
                     "Use a continuous backup as of this time, such as \"10 minutes ago\", 14:31 (today, local time),"
                             + " \"2027-01-05 14:31:20 CET\" or the output of date (default: its latest state).")
-    @Nullable String toTime;
+    @Nullable
+    String toTime;
 
     @Option(names = "--to-revision", paramLabel = "N", description = "Use a continuous backup as of this revision.")
-    @Nullable Long toRevision;
+    @Nullable
+    Long toRevision;
 
     @Option(
             names = "--timeline",
             paramLabel = "N",
             description =
                     "Use this timeline of a continuous backup (default: the newest one, or the one that has the time or revision).")
-    @Nullable Integer timeline;
+    @Nullable
+    Integer timeline;
 
     @Option(
             names = "--ignore-hash-mismatch",
@@ -51,7 +54,8 @@ public final class BackupSource {
             paramLabel = "FILE",
             description =
                     "Decrypt the backup with the passphrase in the first line of this file (default: the local node's backup.passphraseFile).")
-    @Nullable Path passphraseFile;
+    @Nullable
+    Path passphraseFile;
 
     @Option(
             names = "--bare-etcd-db",

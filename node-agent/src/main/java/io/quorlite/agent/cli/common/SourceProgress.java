@@ -1,10 +1,10 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.agent.data.restore.BackupOpener;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
 import io.quorlite.node.internal.data.backup.continuous.RecoveryTime;
+import io.quorlite.node.internal.data.restore.BackupOpener;
 import io.quorlite.node.internal.host.config.Sizes;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.RunLineParser;
-import io.quorlite.agent.data.restore.FounderRestore;
 import io.quorlite.agent.node.RunningNode;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;

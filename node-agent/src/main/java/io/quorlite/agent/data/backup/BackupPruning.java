@@ -11,6 +11,7 @@ import io.quorlite.node.internal.data.backup.Retention.Stored;
 import io.quorlite.node.internal.data.backup.ScheduledFiles;
 import io.quorlite.node.internal.data.backup.format.PackedBackup;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
+import io.quorlite.node.internal.data.restore.DownloadedBackup;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.quorlite.agent.data.keys;
 
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.http.KeyText;
 import java.io.IOException;
 import java.nio.file.Path;

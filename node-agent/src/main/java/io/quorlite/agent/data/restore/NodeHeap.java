@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@code NODE_AGENT_HEAP}, in the service's environment file or else in this process's environment or that of the
  * node's last start.
  */
-final class NodeHeap {
+public final class NodeHeap {
     private static final String VARIABLE = "NODE_AGENT_HEAP";
 
     /** The heap that the launcher script gives a node on this host by default. */
@@ -36,7 +36,7 @@ final class NodeHeap {
      *
      * @throws AgentException if the heap is too small
      */
-    static void requireFits(DataFolder folder, long indexBytes) throws IOException {
+    public static void requireFits(DataFolder folder, long indexBytes) throws IOException {
         InstalledService service = InstalledService.of(folder).orElse(null);
         Path file =
                 service == null ? null : Path.of(service.systemd() ? "/etc/default" : "/etc/conf.d", service.name());

@@ -10,6 +10,7 @@ import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.continuous.UploadState;
+import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.SettingKey;

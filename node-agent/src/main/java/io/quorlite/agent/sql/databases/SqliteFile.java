@@ -1,12 +1,12 @@
 package io.quorlite.agent.sql.databases;
 
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.agent.sql.shell.Names;
 import io.quorlite.agent.sql.shell.SqlErrors;
 import io.quorlite.internal.sql.statement.DatabaseForeignKeys;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabasePages;
+import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -242,7 +242,8 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     /** Runs a query and returns the first column of the first row, or null if there is no row. */
-    @Nullable String text(String sql) throws SQLException {
+    @Nullable
+    String text(String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             return row.next() ? row.getString(1) : null;

@@ -3,12 +3,12 @@ package io.quorlite.agent.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.agent.data.restore.RestoreChanges;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
+import io.quorlite.node.internal.data.restore.RestoreChanges;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.setup.OldData;
 import io.quorlite.node.internal.setup.RestoredFolder;

@@ -2,6 +2,7 @@ package io.quorlite.agent.host.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,6 +4,7 @@ import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.internal.support.EventLoops;
 import io.quorlite.node.internal.admin.status.LocalNode;
 import io.quorlite.node.internal.admin.status.NodeMetrics;
 import io.quorlite.node.internal.cluster.pki.EtcdCaller;
@@ -66,7 +67,11 @@ final class ClientPorts {
         if (security != null) {
             config.security(
                     new EtcdServerConfig.Security(security.certificates().tls(), security.etcdCheck()));
-            config.listen(localSocket(folder));
+            if (EventLoops.hasUnixSockets()) {
+                config.listen(localSocket(folder));
+            } else if (settings.listenClient().isEmpty()) {
+                config.listen("127.0.0.1", 0); // the server needs an address
+            }
         }
         // No login is needed on the Unix socket, which file permissions protect, or with an admin or node certificate.
         config.access(new AccessConfig(settings.tokens(), AccessConfig.DEFAULT.bcryptCost(), EtcdCaller::of, true));

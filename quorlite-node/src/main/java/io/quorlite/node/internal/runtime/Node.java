@@ -13,6 +13,7 @@ import io.quorlite.node.internal.admin.routes.BackupRoute;
 import io.quorlite.node.internal.admin.routes.BackupScheduleRoute;
 import io.quorlite.node.internal.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.node.internal.admin.routes.DefragRoute;
+import io.quorlite.node.internal.admin.routes.JoinOperations;
 import io.quorlite.node.internal.admin.routes.RestoreRoute;
 import io.quorlite.node.internal.admin.routes.RunningConfiguration;
 import io.quorlite.node.internal.admin.routes.TopRoute;
@@ -42,6 +43,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +66,7 @@ public final class Node implements AutoCloseable {
     private final StatusSource status;
     private final RunningConfiguration configuration;
     private final Routes routes;
+    private final @Nullable JoinOperations joins;
     private final CompletableFuture<Void> clusterReplaced;
     private final Deque<AutoCloseable> components;
 
@@ -73,6 +76,7 @@ public final class Node implements AutoCloseable {
             StatusSource status,
             RunningConfiguration configuration,
             Routes routes,
+            @Nullable JoinOperations joins,
             CompletableFuture<Void> clusterReplaced,
             Deque<AutoCloseable> components) {
         this.clusterReplaced = clusterReplaced;
@@ -81,6 +85,7 @@ public final class Node implements AutoCloseable {
         this.server = server;
         this.configuration = configuration;
         this.routes = routes;
+        this.joins = joins;
         this.components = components;
     }
 
@@ -218,7 +223,15 @@ public final class Node implements AutoCloseable {
         }
         // open the Unix socket last, so that a client that can connect knows that all components have started
         admin.listen(folder.adminSocket());
-        return new Node(store, server, status, running, routes, replaced, components);
+        return new Node(
+                store,
+                server,
+                status,
+                running,
+                routes,
+                admissions == null ? null : new JoinOperations(local, admissions),
+                replaced,
+                components);
     }
 
     /** Returns the OpenTelemetry resource attributes that identify this node. */
@@ -328,6 +341,16 @@ public final class Node implements AutoCloseable {
     /** Returns the cluster's status. Blocks until every member has responded or timed out. */
     public ClusterStatus cluster() {
         return status.cluster();
+    }
+
+    /** Returns the join operations of a node whose cluster has its own CA. */
+    public JoinOperations joins() {
+        return Objects.requireNonNull(joins);
+    }
+
+    /** Adds a component of the host, which is stopped before the node's own. Call it on the thread that has started the node. */
+    public <T extends AutoCloseable> T attach(T component) {
+        return register(components, component);
     }
 
     public Routes routes() {

@@ -1,12 +1,12 @@
 package io.quorlite.node.internal.runtime;
 
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.node.internal.cluster.pki.ClusterCa;
 import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ public final class ProvidedCa {
             throws IOException, CertificateException {
         ClusterCa.load(certificatePem, keyPem, Instant.now());
         DurableFile.createDirectories(folder.pki());
-        Files.setPosixFilePermissions(folder.pki(), PosixFilePermissions.fromString("rwxr-x---"));
+        FileModes.set(folder.pki(), "rwxr-x---");
         DurableFile.replace(folder.pki().resolve(CERTIFICATE), certificatePem);
         DurableFile.replace(folder.pki().resolve(KEY), keyPem, DurableFile.OWNER_ONLY);
     }

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.runtime;
 
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -20,9 +21,9 @@ final class RunFiles implements AutoCloseable {
     /** Creates the run directory. Call only after this process has locked the data directory. */
     static RunFiles create(DataFolder folder) throws IOException {
         Files.createDirectories(folder.run());
-        Files.setPosixFilePermissions(folder.run(), PosixFilePermissions.fromString("rwxr-x---"));
+        FileModes.set(folder.run(), "rwxr-x---");
         Path elsewhere = folder.fallbackSocketDirectoryIfNeeded();
-        if (elsewhere != null) {
+        if (elsewhere != null && FileModes.POSIX) {
             createPrivate(elsewhere);
         }
         Files.deleteIfExists(folder.pid()); // a crash may have left it
@@ -35,8 +36,7 @@ final class RunFiles implements AutoCloseable {
      */
     private static void createPrivate(Path directory) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createDirectory(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectory(directory, FileModes.of("rwx------"));
         }
         String owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName();
         String permissions =

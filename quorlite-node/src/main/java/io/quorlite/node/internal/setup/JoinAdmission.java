@@ -52,6 +52,13 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
         return obtain(folder, setup, setup.node(), parsed, limit, progress);
     }
 
+    /** Obtains the admission for a node with these settings, and logs the progress. */
+    public static Optional<JoinAdmission> obtain(
+            DataFolder folder, NodeSetup setup, NodeSettings node, JoinToken parsed, Duration limit)
+            throws IOException, CertificateException {
+        return obtain(folder, setup, node, parsed, limit, new Rejoin.LoggedProgress());
+    }
+
     /** @param setup null for a node that has its configuration already */
     static Optional<JoinAdmission> obtain(
             DataFolder folder,

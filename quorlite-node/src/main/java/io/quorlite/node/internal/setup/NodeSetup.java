@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.setup;
 
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.cluster.pki.LeafCertificates;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
@@ -23,7 +24,6 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -234,7 +234,7 @@ public final class NodeSetup {
         return NodeSettings.of(configuration(), folder.root(), "", "quorlite-cluster");
     }
 
-    Map<SettingKey, String> settings() {
+    public Map<SettingKey, String> settings() {
         return Map.copyOf(settings);
     }
 
@@ -298,7 +298,7 @@ public final class NodeSetup {
 
     void writeTo(DataFolder target) throws IOException {
         DurableFile.createDirectories(target.root());
-        Files.setPosixFilePermissions(target.root(), PosixFilePermissions.fromString("rwxr-x---"));
+        FileModes.set(target.root(), "rwxr-x---");
         DurableFile.replace(target.config(), ConfigFiles.write(settings));
     }
 }

@@ -2,6 +2,7 @@ package io.quorlite.node.internal.setup;
 
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.Configuration;
@@ -12,7 +13,6 @@ import io.quorlite.node.internal.runtime.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -102,7 +102,7 @@ public final class RestoredFolder implements RestoreDestination {
         boolean done = false;
         try {
             DurableFile.createDirectories(staging.root());
-            Files.setPosixFilePermissions(staging.root(), PosixFilePermissions.fromString("rwxr-x---"));
+            FileModes.set(staging.root(), "rwxr-x---");
             data.make(settings.firstMember());
             if (setup == null || !replaces) {
                 copySettings();
@@ -152,6 +152,9 @@ public final class RestoredFolder implements RestoreDestination {
                             file, staging.root().resolve("config.d").resolve(String.valueOf(file.getFileName())));
                 }
             }
+        }
+        if (folder.isEmbedded()) {
+            DurableFile.copy(folder.embeddedMarker(), staging.embeddedMarker());
         }
         if (Files.exists(folder.memory())) {
             DurableFile.copy(folder.memory(), staging.memory());

@@ -31,13 +31,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The admin operations that manage join tokens and admit joining nodes, in a cluster with TLS. The methods block. */
-final class JoinOperations {
+public final class JoinOperations {
     private static final Duration REJOIN_TTL = Duration.ofDays(1);
 
     private final LocalNode node;
     private final Admissions admissions;
 
-    JoinOperations(LocalNode node, Admissions admissions) {
+    public JoinOperations(LocalNode node, Admissions admissions) {
         this.node = node;
         this.admissions = admissions;
     }
@@ -50,6 +50,10 @@ final class JoinOperations {
         CreateTokenRequest tokenRequest = request.body().isBlank()
                 ? new CreateTokenRequest(null, null, null, null, null)
                 : request.body(CreateTokenRequest.class);
+        return createToken(tokenRequest, request.caller());
+    }
+
+    public TokenReply createToken(CreateTokenRequest tokenRequest, AdminCaller caller) {
         Duration ttl =
                 tokenRequest.ttlSeconds() == null ? JoinTokens.TTL : Duration.ofSeconds(tokenRequest.ttlSeconds());
         int uses = tokenRequest.uses() == null ? 1 : tokenRequest.uses();
@@ -62,8 +66,8 @@ final class JoinOperations {
                                 role(tokenRequest.role()),
                                 tokenRequest.name(),
                                 Objects.requireNonNullElse(tokenRequest.description(), ""),
-                                createdBy(request.caller()),
-                                issuerId(request.caller())),
+                                createdBy(caller),
+                                issuerId(caller)),
                         endpoints());
         return reply(token, ttl, uses);
     }

@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.flow.FlowControlHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.EventLoops;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.PeerAddress;
@@ -24,7 +25,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ public final class AdminServer implements AutoCloseable {
         }
         Files.deleteIfExists(socket); // any socket file is stale: this process holds the data directory lock
         bind(EpollServerDomainSocketChannel.class, new DomainSocketAddress(socket.toFile()), null, channel -> {});
-        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw----"));
+        FileModes.set(socket, "rw-rw----");
     }
 
     /**

@@ -1,13 +1,25 @@
 package io.quorlite.node.internal.cluster.pki;
 
+import io.quorlite.internal.support.Sha256;
+import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.tls.TlsIdentity;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.spec.ECParameterSpec;
+import java.security.spec.ECPrivateKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -20,7 +32,7 @@ import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 
-/** Creates the certificates of etcd's {@code --auto-tls} and {@code --peer-auto-tls}, which no CA signs. */
+/** Creates certificates that no CA signs: for etcd's {@code --auto-tls} and {@code --peer-auto-tls}, and for replicas that share a secret. */
 public final class SelfSignedCertificate {
     private SelfSignedCertificate() {}
 
@@ -30,7 +42,31 @@ public final class SelfSignedCertificate {
      * @param hosts the DNS names and IP addresses that the certificate is valid for; at least one
      */
     public static Credentials create(List<String> hosts, Instant now, Duration lifetime) throws CertificateException {
-        KeyPair keys = LeafCertificates.newKeys();
+        return create(LeafCertificates.newKeys(), hosts, now, lifetime);
+    }
+
+    /** Returns an identity whose key is derived from {@code secret}, and which trusts only that key. */
+    public static TlsIdentity ofSecret(String secret, String host) throws IOException {
+        try {
+            ECParameterSpec curve = ((ECPrivateKey) LeafCertificates.newKeys().getPrivate()).getParams();
+            BigInteger scalar = new BigInteger(1, Sha256.of("quorlite replicas\n" + secret))
+                    .mod(curve.getOrder().subtract(BigInteger.ONE))
+                    .add(BigInteger.ONE);
+            ECPrivateKey key =
+                    (ECPrivateKey) KeyFactory.getInstance("EC").generatePrivate(new ECPrivateKeySpec(scalar, curve));
+            List<X509Certificate> chain = create(
+                            new KeyPair(EcPoints.publicKey(key), key), List.of(host), Instant.now(), ClusterCa.LIFETIME)
+                    .chain();
+            return new TlsIdentity(
+                    (X509ExtendedKeyManager) TlsContexts.presenting(key, chain),
+                    (X509ExtendedTrustManager) TlsContexts.trusting(chain));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot derive a TLS key from the replicas' secret", e);
+        }
+    }
+
+    private static Credentials create(KeyPair keys, List<String> hosts, Instant now, Duration lifetime)
+            throws CertificateException {
         X500Name name = new X500Name("O=etcd");
         GeneralName[] alternatives = hosts.stream()
                 .map(host -> new GeneralName(

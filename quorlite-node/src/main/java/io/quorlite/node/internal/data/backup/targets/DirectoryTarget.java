@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,8 +18,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -249,7 +248,7 @@ final class DirectoryTarget implements BackupTarget {
         }
         createFolder(Objects.requireNonNull(folder.getParent()));
         try {
-            Files.createDirectory(folder, permissions("rwx------"));
+            Files.createDirectory(folder, FileModes.of("rwx------"));
         } catch (FileAlreadyExistsException e) {
             if (!Files.isDirectory(folder)) {
                 throw TargetException.noDirectory(folder);
@@ -262,11 +261,7 @@ final class DirectoryTarget implements BackupTarget {
         return FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                permissions(DurableFile.OWNER_ONLY));
-    }
-
-    private static FileAttribute<?> permissions(String text) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+                FileModes.of(DurableFile.OWNER_ONLY));
     }
 
     private void requireUsable() throws IOException {

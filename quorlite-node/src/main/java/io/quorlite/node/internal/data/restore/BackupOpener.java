@@ -1,7 +1,5 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
-import io.quorlite.agent.data.backup.DownloadedBackup;
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
@@ -15,6 +13,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.data.backup.targets.S3Location;
 import io.quorlite.node.internal.data.backup.targets.S3Settings;
 import io.quorlite.node.internal.data.backup.targets.TargetException;
+import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;

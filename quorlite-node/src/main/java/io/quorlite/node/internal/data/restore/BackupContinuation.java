@@ -1,4 +1,4 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;

@@ -1,19 +1,16 @@
 package io.quorlite.agent.etcd;
 
 import io.quorlite.agent.etcd.peer.PeerClient;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.node.internal.cluster.replicas.ClusterListing;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.Json;
-import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -22,69 +19,16 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A cluster's member list, which a starting member requests from a peer to find its own identity.
- *
- * @param current whether a quorum has confirmed the list
- */
-record ClusterListing(long clusterId, List<Listed> members, boolean current) {
-    static final String PATH = "/quorlite/members";
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterListing.class);
-    private static final long SYNC_SECONDS = 2;
+/** Requests member lists through the peer port of the {@code etcd} command. Stateless. */
+final class PeerListings {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerListings.class);
     private static final Duration ALL_TIMEOUT = Duration.ofSeconds(4);
 
-    /**
-     * A member of the cluster.
-     *
-     * @param started whether the member has ever served, and so must have data
-     */
-    record Listed(long id, String address, boolean learner, boolean started) {}
-
-    /** Lists the members that {@code store} knows. Without a quorum, the list may be stale. Blocks. */
-    static ClusterListing of(Datastore store) {
-        boolean current = false;
-        try {
-            if (store.recentReplication().leaderId() != 0) {
-                store.system().sync().get(SYNC_SECONDS, TimeUnit.SECONDS);
-                current = true;
-            }
-        } catch (ExecutionException | TimeoutException noQuorum) {
-            // Return the possibly stale member list: a founding member that starts late needs it before there is a
-            // quorum.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return new ClusterListing(store.status().clusterId(), known(store), current);
-    }
-
-    /** Returns the members and the expected members, as far as {@code store} has applied the log. */
-    static List<Listed> known(Datastore store) {
-        // Read the expected members first: a joining member moves from that list to the member list, so this order
-        // cannot miss it.
-        Map<Long, Listed> members = new LinkedHashMap<>();
-        store.memberOrders()
-                .expected()
-                .forEach(each -> members.put(
-                        each.id(), new Listed(each.id(), each.address().toString(), each.learner(), false)));
-        for (Member each : store.members()) {
-            members.put(
-                    each.id(),
-                    new Listed(
-                            each.id(),
-                            each.peerAddress().toString(),
-                            each.learner(),
-                            !each.clientUrls().isEmpty()));
-        }
-        return List.copyOf(members.values());
-    }
-
-    Optional<Listed> member(long id) {
-        return members.stream().filter(member -> member.id() == id).findFirst();
-    }
+    private PeerListings() {}
 
     /** Returns the member that has this peer address. May block for DNS lookups. */
-    Optional<Listed> at(PeerAddress address) {
-        return members.stream()
+    static Optional<ClusterListing.Listed> at(ClusterListing listing, PeerAddress address) {
+        return listing.members().stream()
                 .filter(member -> InitialCluster.sameAddress(PeerAddress.parse(member.address()), address))
                 .findFirst();
     }
@@ -124,7 +68,7 @@ record ClusterListing(long clusterId, List<Listed> members, boolean current) {
      * @throws AgentException if the peer runs etcd
      */
     static ClusterListing fetch(PeerClient client, PeerAddress peer) throws IOException {
-        try (PeerClient.Response response = client.get(peer, PATH)) {
+        try (PeerClient.Response response = client.get(peer, ClusterListing.PATH)) {
             if (response.isQuorlite()) {
                 if (response.status() != 200) {
                     throw new IOException("the peer is still starting");

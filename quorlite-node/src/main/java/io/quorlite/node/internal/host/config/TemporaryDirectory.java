@@ -1,4 +1,4 @@
-package io.quorlite.agent.host.config;
+package io.quorlite.node.internal.host.config;
 
 import io.quorlite.internal.support.FileTrees;
 import java.io.Closeable;

@@ -1,11 +1,13 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.FileTrees;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousSettings;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
 import io.quorlite.node.internal.data.backup.continuous.RecoveryTime;
@@ -31,14 +33,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node from founding an empty cluster although its backup target has a history. The backup is restored in
  * place, because the data directory may hold its launcher's files. Not thread-safe.
  */
 public final class FounderRestore {
-    private static final Logger LOG = LoggerFactory.getLogger(FounderRestore.class);
+    private static final Logger LOG = Loggers.getLogger(FounderRestore.class);
 
     /** The file that exists while the datastore's files in the directory are incomplete. */
     private static final String MARKER = "restoring";
@@ -178,6 +179,10 @@ public final class FounderRestore {
                     file,
                     backup.target(),
                     new StoppedRestore.Choices(0, false, false, false));
+            if (restore.indexBytes() > HeapLimits.ofThisProcess().loadableIndexBytes()) {
+                throw new IOException("the backup's keys do not fit in this node's heap; raise it to "
+                        + HeapLimits.heapFor(restore.indexBytes()) + " or more on every node");
+            }
             RecoverySequence.Report report = RecoverySequence.run(restore, () -> true);
             restored = true;
             AuditLog.ofNode("restore", backup.target());
@@ -191,7 +196,9 @@ public final class FounderRestore {
             implements RestoreDestination {
         @Override
         public NodeSettings settings(Configuration wanted) {
-            return NodeSettings.ofFrontEnd(wanted, folder.root());
+            return folder.isEmbedded()
+                    ? NodeSettings.of(wanted, folder.root(), "", member.clusterToken())
+                    : NodeSettings.ofFrontEnd(wanted, folder.root());
         }
 
         @Override

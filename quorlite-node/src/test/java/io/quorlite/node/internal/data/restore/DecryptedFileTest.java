@@ -1,13 +1,13 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
+import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.testing.Full;
 import java.io.OutputStream;
 import java.io.PrintWriter;

@@ -1,6 +1,5 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.BackupHeader;
 import io.quorlite.internal.backup.BareEtcdDatabase;
@@ -10,6 +9,7 @@ import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.node.internal.data.backup.BackupInputs;
 import io.quorlite.node.internal.data.backup.format.PackedBackup;
 import io.quorlite.node.internal.data.backup.format.SnapshotArchive;
+import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.Closeable;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFacts;
@@ -75,7 +75,7 @@ public final class StoppedRestore implements RecoverySequence.Way {
      * Reads the backup's metadata and the node's old data. Changes nothing.
      *
      * @param source the backup as the user named it, for errors
-     * @throws AgentException if the backup is corrupt, or its keys do not fit in the node's heap
+     * @throws AgentException if the backup is corrupt
      */
     public StoppedRestore(RestoreDestination destination, DecryptedFile backup, String source, Choices choices)
             throws IOException {
@@ -94,7 +94,7 @@ public final class StoppedRestore implements RecoverySequence.Way {
             throw BackupInputs.corrupt(
                     source, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
         }
-        NodeHeap.requireFits(folder, facts.indexBytes());
+
         oldRevision = Math.max(
                 backup.source() == null ? 0 : backup.source().lastRevision(),
                 readOld(folder, StoppedDirectory::revision, 0L));
@@ -161,6 +161,11 @@ public final class StoppedRestore implements RecoverySequence.Way {
                                         ? inventory.nodes()
                                         : backup.source().result().nodes())
                                 - 1));
+    }
+
+    /** Returns the heap that the backup's key index needs. */
+    public long indexBytes() {
+        return facts.indexBytes();
     }
 
     public BackupContinuation continuation() {

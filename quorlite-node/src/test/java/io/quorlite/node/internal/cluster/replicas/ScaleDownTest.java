@@ -1,4 +1,4 @@
-package io.quorlite.agent.etcd;
+package io.quorlite.node.internal.cluster.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorlite.node.internal.setup;
+package io.quorlite.node.internal.embedded;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
@@ -7,10 +7,10 @@ import io.quorlite.etcd.internal.ProtobufVersion;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.internal.support.NettyVersion;
 import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.cluster.token.JoinToken;
+import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
@@ -18,6 +18,12 @@ import io.quorlite.node.internal.runtime.Hosting;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.JoinAdmission;
+import io.quorlite.node.internal.setup.NodeRepair;
+import io.quorlite.node.internal.setup.NodeSetup;
+import io.quorlite.node.internal.setup.OldData;
+import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.support.error.AgentException;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -35,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param given the application's settings, which override the configuration files
  * @param init whether to create a cluster if the directory has no node
  * @param token the token with which to join if the directory has no node, or null
+ * @param replicas the number of identical instances that share {@code secret}, or 0
  * @param sql registers the application's SQL functions and collations
  */
 public record EmbeddedStart(
@@ -42,6 +49,8 @@ public record EmbeddedStart(
         Map<SettingKey, String> given,
         boolean init,
         @Nullable JoinToken token,
+        int replicas,
+        String secret,
         Consumer<DatastoreConfig.Builder> sql)
         implements Hosting {
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(5);
@@ -55,12 +64,8 @@ public record EmbeddedStart(
             SettingKey.LISTEN_PEER,
             SettingKey.LISTEN_ADMIN);
 
-    private static final Set<SettingKey> OF_THE_AGENT = Set.of(
-            SettingKey.DATA_DIR,
-            SettingKey.TLS_MODE,
-            SettingKey.LOG_LEVEL,
-            SettingKey.LOG_FORMAT,
-            SettingKey.BACKUP_CONTINUOUS_BOOTSTRAP);
+    private static final Set<SettingKey> OF_THE_AGENT =
+            Set.of(SettingKey.DATA_DIR, SettingKey.TLS_MODE, SettingKey.LOG_LEVEL, SettingKey.LOG_FORMAT);
 
     /** Returns the setting that an application names by its path. */
     public static SettingKey key(String path) {
@@ -72,7 +77,7 @@ public record EmbeddedStart(
 
     public Node start() throws IOException, InterruptedException {
         HeapBudget.requireValid();
-        NettyVersion.requireSupported();
+
         ProtobufVersion.requireSupported();
         folder.requireAccess();
         RestoredFolder.finishReplacing(folder);
@@ -81,6 +86,11 @@ public record EmbeddedStart(
 
         Map<SettingKey, String> stored = new EnumMap<>(
                 Map.of(SettingKey.ADVERTISE_HOST, "127.0.0.1", SettingKey.LISTEN_CLIENT, NodeSettings.OFF));
+        if (replicas > 0) {
+            stored.put(
+                    SettingKey.NAME,
+                    given.getOrDefault(SettingKey.ADVERTISE_HOST, "localhost").replaceFirst("[.:].*", ""));
+        }
         stored.putAll(given);
         stored.keySet().retainAll(STORED);
         Map<SettingKey, String> options = new HashMap<>(given);
@@ -96,13 +106,59 @@ public record EmbeddedStart(
         };
         NodeSettings settings = NodeSettings.of(loader.get(), folder.root(), "", clusterToken);
         NodeRepair repair = new NodeRepair(folder, settings);
+        FounderRestore founder = FounderRestore.in(folder, loader.get(), folder.config());
+        EmbeddedReplicas peers = replicas == 0 ? null : new EmbeddedReplicas(folder, settings, replicas, secret);
+        boolean firstStart = !folder.hasData();
         if (!repair.isRejoining()) {
-            prepare(stored, settings, identity);
+            if (peers != null) {
+                prepareReplica(stored, settings, founder, peers);
+            } else {
+                prepare(stored, settings, founder, identity);
+            }
         }
-        return repair.start(folder, () -> Node.start(settings, loader.get(), loader, null, this));
+        // A restore may have added settings, so they are loaded again.
+        Node node = repair.start(
+                folder,
+                () -> Node.start(
+                        NodeSettings.of(loader.get(), folder.root(), "", clusterToken),
+                        loader.get(),
+                        loader,
+                        null,
+                        this));
+        try {
+            if (peers != null) {
+                peers.keep(node, firstStart);
+            }
+            return node;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            node.close();
+            throw e;
+        }
     }
 
-    private void prepare(Map<SettingKey, String> stored, NodeSettings settings, @Nullable MemberIdentity identity)
+    private void prepareReplica(
+            Map<SettingKey, String> stored, NodeSettings settings, FounderRestore founder, EmbeddedReplicas peers)
+            throws IOException, InterruptedException {
+        peers.discardIfDropped();
+        if (folder.hasData()) {
+            prepare(stored, settings, founder, null);
+            return;
+        }
+        NodeSetup.of(folder, stored).write();
+        markEmbedded();
+        JoinToken issued = peers.awaitToken(() -> founder.attempt(settings.firstMember()));
+        if (issued != null) {
+            join(stored, settings, issued);
+        } else if (!founder.hasRestored()) {
+            found(stored);
+        }
+    }
+
+    private void prepare(
+            Map<SettingKey, String> stored,
+            NodeSettings settings,
+            FounderRestore founder,
+            @Nullable MemberIdentity identity)
             throws IOException {
         if (token != null && identity != null && token.clusterId() != 0 && token.clusterId() != identity.clusterId()) {
             throw new IOException(
@@ -119,23 +175,42 @@ public record EmbeddedStart(
                     + " has no cluster CA; remove all other members from its cluster, and start this node with init()");
         }
         if (token != null) {
-            NodeSetup setup = NodeSetup.of(folder, stored);
-            var unusedFindings = setup.checkHost(); // a busy port must not use up the token
-            try {
-                var unused =
-                        JoinAdmission.obtain(folder, setup, settings, token, JOIN_TIMEOUT, new Rejoin.LoggedProgress());
-            } catch (CertificateException e) {
-                throw new IOException("cannot use the certificate that the cluster issued", e);
-            }
+            join(stored, settings, token);
         } else if (init && !OldData.isUnfinishedJoin(folder)) {
-            if (!given.containsKey(SettingKey.COMPACTION_MODE)) {
-                stored.put(SettingKey.COMPACTION_RETENTION, RETENTION);
+            AgentException objection = folder.hasData()
+                    ? null
+                    : founder.objection("To bring the cluster back, run quorlite restore --no-start.");
+            if (objection != null) {
+                throw objection;
             }
-            NodeSetup.of(folder, stored).write();
+            found(stored);
         } else {
             throw new IOException(
                     folder.root()
                             + " has no node, or an unfinished join; call join(token), or init() with an empty directory for a new cluster");
+        }
+    }
+
+    private void join(Map<SettingKey, String> stored, NodeSettings settings, JoinToken with) throws IOException {
+        NodeSetup setup = NodeSetup.of(folder, stored);
+        var unusedFindings = setup.checkHost(); // a busy port must not use up the token
+        try {
+            var unused = JoinAdmission.obtain(folder, setup, settings, with, JOIN_TIMEOUT);
+        } catch (CertificateException e) {
+            throw new IOException("cannot use the certificate that the cluster issued", e);
+        }
+    }
+
+    private void found(Map<SettingKey, String> stored) throws IOException {
+        if (!given.containsKey(SettingKey.COMPACTION_MODE)) {
+            stored.put(SettingKey.COMPACTION_RETENTION, RETENTION);
+        }
+        NodeSetup.of(folder, stored).write();
+    }
+
+    private void markEmbedded() throws IOException {
+        if (!folder.isEmbedded()) {
+            DurableFile.replace(folder.embeddedMarker(), "");
         }
     }
 
@@ -146,9 +221,7 @@ public record EmbeddedStart(
 
     @Override
     public void opened(Datastore store) throws IOException {
-        if (!folder.isEmbedded()) {
-            DurableFile.replace(folder.embeddedMarker(), "");
-        }
+        markEmbedded();
         JoinTicket.delete(folder); // the store has saved the ticket's IDs
     }
 

@@ -1,14 +1,11 @@
-package io.quorlite.agent.etcd;
+package io.quorlite.node.internal.cluster.replicas;
 
-import io.quorlite.agent.etcd.ClusterListing.Listed;
-import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.MemberOrders;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.members.ExpectedMember;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.cluster.replicas.ClusterListing.Listed;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -27,14 +24,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a running cluster's membership in line with the {@link Replicas}. While this member is the leader, it gives a
  * new ID to a replica that has an empty directory, and removes the members that the {@link ScaleDown} selects.
  */
-final class ReplicaKeeper implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
+public final class ReplicaKeeper implements AutoCloseable {
+    private static final Logger LOG = Loggers.getLogger(ReplicaKeeper.class);
 
     /** The time without a response after which a member counts as unreachable. */
     private static final long SILENT_MILLIS = 3_000;
@@ -45,24 +41,27 @@ final class ReplicaKeeper implements AutoCloseable {
 
     private final Replicas replicas;
     private final Datastore store;
-    private final EtcdPeerPort port;
+    private final ReplicaPeers peers;
+    private final Admit admit;
     private final ScaleDown scaleDown = new ScaleDown();
     private volatile String scaledBelowQuorum = "";
     private final ReentrantLock changing = new ReentrantLock();
     private final Thread thread = DaemonThreads.create("replicas", this::run);
 
-    private ReplicaKeeper(Replicas replicas, Datastore store, EtcdPeerPort port) {
+    private ReplicaKeeper(Replicas replicas, Datastore store, ReplicaPeers peers, Admit admit) {
         this.replicas = replicas;
         this.store = store;
-        this.port = port;
+        this.peers = peers;
+        this.admit = admit;
     }
 
-    static ReplicaKeeper start(Replicas replicas, Datastore store, EtcdPeerPort port) {
-        ReplicaKeeper keeper = new ReplicaKeeper(replicas, store, port);
-        port.routes()
-                .onPost(
-                        JoinResponse.PATH,
-                        request -> keeper.join(request.parameter("ordinal")).reply());
+    /** Admits a replica whose address is free. Called on the leader; may block. */
+    public interface Admit {
+        JoinResponse replica(String name, PeerAddress address) throws InterruptedException;
+    }
+
+    public static ReplicaKeeper start(Replicas replicas, Datastore store, ReplicaPeers peers, Admit admit) {
+        ReplicaKeeper keeper = new ReplicaKeeper(replicas, store, peers, admit);
         keeper.thread.start();
         return keeper;
     }
@@ -71,18 +70,20 @@ final class ReplicaKeeper implements AutoCloseable {
      * Blocks until a majority of the declared members are voters. A new cluster begins with one voter, and must not
      * acknowledge writes that only one volume has.
      *
+     * @param votersMax the largest number of members that the cluster promotes
      * @throws AgentException if the cluster has dropped this member meanwhile
      */
-    void awaitMajority() throws IOException, InterruptedException {
+    public void awaitMajority(int votersMax) throws IOException, InterruptedException {
         for (int poll = 1;
-                voters() <= replicas.count() / 2 && !store.terminated().isDone();
+                voters() <= Math.min(replicas.count(), votersMax) / 2
+                        && !store.terminated().isDone();
                 poll++) {
             if (poll % QUORUM_POLLS_PER_CHECK == 0) {
                 LOG.info(
                         "not serving clients yet: {} of the {} declared members are voters",
                         voters(),
                         replicas.count());
-                if (replicas.isDropped(store.status().clusterId(), ownId(), port.client())) {
+                if (replicas.isDropped(store.status().clusterId(), ownId(), peers)) {
                     throw new AgentException(
                             ExitCode.CONFLICT,
                             "the cluster no longer expects this member; it joins again at its next start");
@@ -96,7 +97,8 @@ final class ReplicaKeeper implements AutoCloseable {
         return store.members().stream().filter(member -> !member.learner()).count();
     }
 
-    private JoinResponse join(String ordinal) throws InterruptedException {
+    /** Handles the request of a replica without data. */
+    public JoinResponse join(String ordinal) throws InterruptedException {
         if (!ordinal.matches("[0-" + (Replicas.MAX - 1) + "]")) {
             return JoinResponse.refused("the ordinal must be less than " + Replicas.MAX);
         }
@@ -136,10 +138,8 @@ final class ReplicaKeeper implements AutoCloseable {
                 remove(old, "it has returned with an empty directory");
             }
         }
-        ExpectedMember added = MemberOrders.newcomer(address, false);
-        require(store.memberOrders().add(added), "adding " + address);
-        LOG.info("added {} as member {}", replicas.name(ordinal), Long.toHexString(added.id()));
-        return new JoinResponse(new DatastoreConfig.Invitation(listing.clusterId(), added.id()), 0, "");
+        LOG.info("admitting {} as a new member", replicas.name(ordinal));
+        return admit.replica(replicas.name(ordinal), address);
     }
 
     /**
@@ -169,7 +169,8 @@ final class ReplicaKeeper implements AutoCloseable {
         LOG.info("removed the member {} at {}, because {}", Long.toHexString(member.id()), member.address(), reason);
     }
 
-    private static void require(CompletableFuture<MemberOutcome> change, String what) throws InterruptedException {
+    /** Waits for a membership change, and throws if it is rejected. */
+    public static void require(CompletableFuture<MemberOutcome> change, String what) throws InterruptedException {
         MemberOutcome outcome = DatastoreWaits.awaitResult(change, what);
         if (outcome != MemberOutcome.DONE) {
             throw new AgentException(ExitCode.CONFLICT, what + " was rejected as " + outcome);
@@ -186,7 +187,7 @@ final class ReplicaKeeper implements AutoCloseable {
                 } catch (IOException | RuntimeException e) {
                     String problem = ErrorTranslator.describe(e);
                     if (!problem.equals(reported)) {
-                        LOG.warn("cannot apply --quorlite-replicas, and will retry: {}", problem);
+                        LOG.warn("cannot apply the declared number of replicas, and will retry: {}", problem);
                     }
                     reported = problem;
                 }
@@ -198,7 +199,7 @@ final class ReplicaKeeper implements AutoCloseable {
     }
 
     /** Returns the remedy if a scale-down has cost the quorum, or else an empty string. */
-    String scaledBelowQuorum() {
+    public String scaledBelowQuorum() {
         return scaledBelowQuorum;
     }
 
@@ -248,7 +249,7 @@ final class ReplicaKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        port.routes().remove(JoinResponse.PATH);
+
         thread.interrupt();
     }
 }

@@ -1,10 +1,10 @@
-package io.quorlite.agent.data.backup;
+package io.quorlite.node.internal.data.restore;
 
-import io.quorlite.agent.host.config.TemporaryDirectory;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
 import io.quorlite.node.internal.host.config.Sizes;
+import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.Closeable;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.etcd;
+package io.quorlite.node.internal.cluster.replicas;
 
 import java.time.Duration;
 import java.util.HashMap;

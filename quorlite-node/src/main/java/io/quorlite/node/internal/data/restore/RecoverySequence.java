@@ -1,5 +1,6 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.support.http.Inlined;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /** The steps of every recovery: validate, compare with the old cluster's inventory, get approval, write, report. */
 public final class RecoverySequence {
@@ -39,8 +39,8 @@ public final class RecoverySequence {
 
         /** Logs the report of a recovery that ran without a command. */
         public void log() {
-            notCarried.forEach(one ->
-                    LoggerFactory.getLogger(RecoverySequence.class).warn("the recovery did not carry over: {}", one));
+            notCarried.forEach(
+                    one -> Loggers.getLogger(RecoverySequence.class).warn("the recovery did not carry over: {}", one));
         }
     }
 
@@ -55,7 +55,7 @@ public final class RecoverySequence {
     }
 
     /** Returns one line for each kind of record, for the cluster's settings, and for each node's settings. */
-    static List<String> describe(List<Inventory.Item> items) {
+    public static List<String> describe(List<Inventory.Item> items) {
         Map<String, List<String>> policy = new LinkedHashMap<>();
         Map<String, List<String>> settings = new LinkedHashMap<>();
         for (Inventory.Item item : items) {

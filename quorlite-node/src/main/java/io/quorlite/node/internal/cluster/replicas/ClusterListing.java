@@ -1,0 +1,71 @@
+package io.quorlite.node.internal.cluster.replicas;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.replication.Member;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A cluster's member list, which a starting member requests from a peer to find its own identity.
+ *
+ * @param current whether a quorum has confirmed the list
+ */
+public record ClusterListing(long clusterId, List<Listed> members, boolean current) {
+    public static final String PATH = "/quorlite/members";
+
+    private static final long SYNC_SECONDS = 2;
+
+    /**
+     * A member of the cluster.
+     *
+     * @param started whether the member has ever served, and so must have data
+     */
+    public record Listed(long id, String address, boolean learner, boolean started) {}
+
+    /** Lists the members that {@code store} knows. Without a quorum, the list may be stale. Blocks. */
+    public static ClusterListing of(Datastore store) {
+        boolean current = false;
+        try {
+            if (store.recentReplication().leaderId() != 0) {
+                store.system().sync().get(SYNC_SECONDS, TimeUnit.SECONDS);
+                current = true;
+            }
+        } catch (ExecutionException | TimeoutException noQuorum) {
+            // Return the possibly stale member list: a founding member that starts late needs it before there is a
+            // quorum.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return new ClusterListing(store.status().clusterId(), known(store), current);
+    }
+
+    /** Returns the members and the expected members, as far as {@code store} has applied the log. */
+    public static List<Listed> known(Datastore store) {
+        // Read the expected members first: a joining member moves from that list to the member list, so this order
+        // cannot miss it.
+        Map<Long, Listed> members = new LinkedHashMap<>();
+        store.memberOrders()
+                .expected()
+                .forEach(each -> members.put(
+                        each.id(), new Listed(each.id(), each.address().toString(), each.learner(), false)));
+        for (Member each : store.members()) {
+            members.put(
+                    each.id(),
+                    new Listed(
+                            each.id(),
+                            each.peerAddress().toString(),
+                            each.learner(),
+                            !each.clientUrls().isEmpty()));
+        }
+        return List.copyOf(members.values());
+    }
+
+    public Optional<Listed> member(long id) {
+        return members.stream().filter(member -> member.id() == id).findFirst();
+    }
+}

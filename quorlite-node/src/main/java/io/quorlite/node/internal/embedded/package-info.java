@@ -1,0 +1,5 @@
+/** Starts a node inside an application. */
+@NullMarked
+package io.quorlite.node.internal.embedded;
+
+import org.jspecify.annotations.NullMarked;
