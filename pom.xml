@@ -23,6 +23,7 @@
     <module>datastore-testkit</module>
     <module>etcd-grpc-shim</module>
     <module>quorlite-node</module>
+    <module>quorlite-spring-boot-starter</module>
     <module>node-agent</module>
   </modules>
 
@@ -32,7 +33,8 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
     <grpc.version>1.85.1</grpc.version>          <!-- runtime and protoc-gen-grpc-java stay equal -->
-    <protobuf.version>4.36.2</protobuf.version>  <!-- runtime and protoc stay equal -->
+    <protobuf.version>4.36.2</protobuf.version>
+    <protoc.version>4.31.1</protoc.version>      <!-- the oldest runtime that the generated code accepts; see ProtobufVersion -->
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <sqlite-jdbc.oldest.version>3.50.3.0</sqlite-jdbc.oldest.version>  <!-- only for MixedSqliteVersionsTest; see SqliteVersion -->
     <slf4j.version>2.0.20</slf4j.version>
@@ -196,7 +198,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.8</version>
           <configuration>
-            <protoc kind="binary-maven"><version>${protobuf.version}</version></protoc>
+            <protoc kind="binary-maven"><version>${protoc.version}</version></protoc>
             <plugins>
               <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${grpc.version}</version>

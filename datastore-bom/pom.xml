@@ -24,6 +24,7 @@
       <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-raft-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

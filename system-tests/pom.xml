@@ -30,6 +30,8 @@
     <dependency><groupId>io.quorlite</groupId><artifactId>jepsen-style-tests</artifactId><scope>test</scope></dependency>
     <!-- must be built first, because the tests start its launcher -->
     <dependency><groupId>io.quorlite</groupId><artifactId>node-agent</artifactId><scope>test</scope></dependency>
+    <!-- must be built first, for ModulePathTest -->
+    <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-spring-boot-starter</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- recorded kube-apiserver traffic and its replay code -->
     <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>

@@ -95,3 +95,22 @@ jobs:
             target/*/build.log
             target/former/*/build.log
             target/hunt/*/*.log
+
+  # The libraries, the test kit and the starter support these systems for development.
+  laptop:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2025, macos-15]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "21"
+      - shell: bash
+        run: ./mvnw -B -ntp package -P 'full,!checks' -pl quorlite-spring-boot-starter -am -Dtest=StarterTest,PortabilityTest -Dsurefire.failIfNoSpecifiedTests=false

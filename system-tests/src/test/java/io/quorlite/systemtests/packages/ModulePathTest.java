@@ -44,6 +44,7 @@ class ModulePathTest {
                         "io.quorlite.jdbc.session",
                         "io.quorlite.node",
                         "io.quorlite.remote",
+                        "io.quorlite.spring",
                         "io.quorlite.testkit");
     }
 

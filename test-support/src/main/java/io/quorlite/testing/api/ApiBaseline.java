@@ -27,7 +27,8 @@ public final class ApiBaseline {
             "datastore-client",
             "datastore-testkit",
             "etcd-grpc-shim",
-            "quorlite-node");
+            "quorlite-node",
+            "quorlite-spring-boot-starter");
 
     private static final Pattern API_CLASS =
             Pattern.compile("io/quorlite/(?!etcd/proto/|(.*/)?internal/)[\\w/$]+\\.class");
