@@ -1,6 +1,4 @@
 package io.quorlite.spring;
-import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,12 +17,13 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -34,7 +33,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -44,13 +44,14 @@ import org.springframework.core.env.MapPropertySource;
 @RealTime
 @Timeout(300)
 class StarterTest {
-    private final Deque<AnnotationConfigApplicationContext> started = new ArrayDeque<>();
+    private final Deque<AnnotationConfigApplicationContext> started = new ConcurrentLinkedDeque<>();
     private final Map<String, List<Integer>> ports = new HashMap<>();
 
     @TempDir
     Path folder;
 
-    @ImportAutoConfiguration({QuorliteAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class}) static class Application {
+    @ImportAutoConfiguration({QuorliteAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class})
+    static class Application {
         @Bean
         Consumer<QuorliteNode.Builder> functions() {
             return node -> node.sqlFunction("answer", 0, true, arguments -> 42);
@@ -112,11 +113,15 @@ class StarterTest {
         close();
         assertThatThrownBy(() -> start("b", "ready-timeout", "100ms")).hasRootCauseInstanceOf(TimeoutException.class);
 
-        Datastore leader =
-                start("a", "init", "false").getBean(QuorliteNode.class).store();
+        FutureTask<Datastore> waiting = new FutureTask<>(
+                () -> start("a", "init", "false").getBean(QuorliteNode.class).store());
+        new Thread(waiting).start();
         var availability = start("b", "init", "false").getBean(ApplicationAvailability.class);
         assertThat(availability.getLastChangeEvent(LivenessState.class)).isNull();
-        leader.memberOrders().remove(store.recentReplication().memberId()).join();
+        waiting.get()
+                .memberOrders()
+                .remove(store.recentReplication().memberId())
+                .join();
         Polling.await("a broken application", () -> availability.getLastChangeEvent(LivenessState.class) != null);
     }
 }

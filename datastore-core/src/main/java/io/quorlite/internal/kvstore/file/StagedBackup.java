@@ -7,6 +7,7 @@ import io.quorlite.internal.kvstore.table.SqliteRecords;
 import io.quorlite.internal.kvstore.table.SqliteStaging;
 import io.quorlite.internal.statemachine.Staging;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
@@ -118,14 +119,16 @@ public final class StagedBackup {
     private static void keep(Path file, Path former) throws IOException {
         Files.deleteIfExists(former); // left by an interrupted attempt
         try {
-            Files.createLink(former, file);
+            if (FileModes.POSIX) { // Windows cannot delete a file while another link to it is open
+                Files.createLink(former, file);
+                return;
+            }
         } catch (UnsupportedOperationException | FileSystemException e) {
             log.info("cannot create a hard link to {}; copying the file instead", file);
-            DatabaseCopies.requireSpace(
-                    Files.size(file),
-                    Objects.requireNonNull(file.toAbsolutePath().getParent()));
-            Files.copy(file, former);
-            DatabaseCopies.sync(former);
         }
+        DatabaseCopies.requireSpace(
+                Files.size(file), Objects.requireNonNull(file.toAbsolutePath().getParent()));
+        Files.copy(file, former);
+        DatabaseCopies.sync(former);
     }
 }

@@ -49,15 +49,13 @@ final class EmbeddedReplicas implements ReplicaPeers {
     private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(4);
     private static final long TOKEN_SECONDS = 600;
 
-/** The distance from the admin port. The port in between is commonly the SQL port. */
-private static final int PORT_OFFSET = 2;
-
-    /** The number of members below which the role planner keeps a single voter. */
-    private static final int VOTERS = 3;
+    /** The distance from the admin port. The port in between is commonly the SQL port. */
+    private static final int PORT_OFFSET = 2;
 
     private final DataFolder folder;
     private final Replicas replicas;
     private final PeerAddress listen;
+    private final int votersMax;
     private final TlsIdentity identity;
 
     EmbeddedReplicas(DataFolder folder, NodeSettings node, int count, String secret) throws IOException {
@@ -69,6 +67,7 @@ private static final int PORT_OFFSET = 2;
                             + node.name() + " and " + host);
         }
         this.folder = folder;
+        this.votersMax = node.targets().voters();
         this.replicas = new Replicas(String.valueOf(count), name, node.peerAdvertise());
         this.listen =
                 new PeerAddress(node.listenAdmin().host(), node.listenAdmin().port() + PORT_OFFSET);
@@ -146,8 +145,8 @@ private static final int PORT_OFFSET = 2;
                         ClusterListing.PATH,
                         AdminCaller.Access.READ,
                         request -> ClusterListing.of(node.store())))));
-        if (replicas.count() >= VOTERS && (firstStart || node.store().members().size() <= 1)) {
-            keeper.awaitMajority(VOTERS);
+        if (firstStart || node.store().members().size() <= 1) {
+            keeper.awaitMajority(votersMax);
         }
     }
 

@@ -80,7 +80,7 @@ public final class DecryptedFile implements AutoCloseable {
      *
      * @param clusterCa the exported CA that belongs to the backup, or null
      */
-    static DecryptedFile temporary(
+    public static DecryptedFile temporary(
             TemporaryDirectory directory,
             Path file,
             byte @Nullable [] clusterCa,

@@ -1,4 +1,4 @@
-package io.quorlite.node.internal.data.restore;
+package io.quorlite.agent.data.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
+import io.quorlite.node.internal.data.restore.DecryptedFile;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.testing.Full;
 import java.io.OutputStream;
