@@ -1,4 +1,14 @@
+import assert from "node:assert";
 import { createInterface } from "node:readline";
+
+/**
+ * Checks that a result of 10,000 rows arrives completely.
+ * @param {(sql: string) => Promise<{i: number | bigint}[]>} query
+ */
+export async function countRows(query) {
+  const rows = await query("WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10000) SELECT i FROM n");
+  assert(rows.length === 10000 && rows.every((row, index) => Number(row.i) === index + 1));
+}
 
 /**
  * Runs each line of standard input as a request, in the protocol of ShopProcess.

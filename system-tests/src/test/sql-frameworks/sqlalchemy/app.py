@@ -1,4 +1,4 @@
-from sqlalchemy import ForeignKey, delete
+from sqlalchemy import ForeignKey, delete, text
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column, relationship
 
 from database import engine
@@ -33,4 +33,22 @@ def delete_account(name: str) -> None:
         session.execute(delete(Account).where(Account.name == name))
 
 
-serve(add=add_account, delete=delete_account)
+def add_around_rollback(name: str) -> None:
+    with Session(engine) as session, session.begin():
+        nested = session.begin_nested()
+        session.add(Account(name="undone", email=""))
+        session.flush()
+        nested.rollback()
+        session.add(Account(name=name, email="", purchases=[Purchase(), Purchase()]))
+    with Session(engine) as session, session.begin_nested():  # the outer transaction is rolled back
+        session.add(Account(name="undone", email=""))
+
+
+def count_rows(_: str) -> None:
+    with Session(engine) as session:
+        numbers = text("WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10000) SELECT i FROM n")
+        assert list(session.scalars(numbers)) == list(range(1, 10001))
+        assert list(session.scalars(numbers).yield_per(100)) == list(range(1, 10001))
+
+
+serve(add=add_account, delete=delete_account, nested=add_around_rollback, count=count_rows)

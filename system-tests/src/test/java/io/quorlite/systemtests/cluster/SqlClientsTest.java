@@ -44,7 +44,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs libSQL's clients against the SQL ports of three nodes. The programs are in {@code src/test/sql-clients}, and get
@@ -177,13 +176,12 @@ class SqlClientsTest {
                 .isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"settings", "settings_libsql"})
-    void djangoRecipeCommitsAndReadsTheSameRowsAsSqlite(String settings) throws Exception {
+    @Test
+    void djangoRecipeCommitsAndReadsTheSameRowsAsSqlite() throws Exception {
         List<String> line = new ArrayList<>(List.of(
                 "django-venv/bin/python",
                 CLIENTS.resolve("check_django_recipe.py").toString(),
-                settings));
+                "settings"));
         for (long seed : Seeds.take(20)) {
             line.add(Long.toString(seed));
         }

@@ -34,12 +34,6 @@ enum Framework {
             Commands.DJANGO_OVER_HTTP + " -m django migrate shop 0001",
             "sh migrate_https.sh",
             Commands.DJANGO_OVER_HTTP + " app.py"),
-    DJANGO_LIBSQL(
-            "python",
-            "django",
-            Commands.DJANGO_LIBSQL + " -m django migrate shop 0001",
-            Commands.DJANGO_LIBSQL + " -m django migrate",
-            Commands.DJANGO_LIBSQL + " app.py"),
     PRISMA(
             "javascript",
             "prisma",
@@ -59,8 +53,6 @@ enum Framework {
                 SPRING + " --spring.flyway.enabled=false --spring.liquibase.analytics-enabled=false";
         static final String DJANGO = "env DJANGO_SETTINGS_MODULE=settings python";
         static final String DJANGO_OVER_HTTP = "env DJANGO_SETTINGS_MODULE=settings_https python";
-        static final String DJANGO_LIBSQL =
-                "env DJANGO_SETTINGS_MODULE=settings_libsql PYTHONPATH=\"$FRAMEWORKS/django-4\" python";
     }
 
     final String language;

@@ -69,8 +69,12 @@ final class ShopProcess implements AutoCloseable {
 
     /** Closes the command's input, and requires that the command then exits with 0. */
     void awaitSuccess() throws Exception {
+        awaitSuccess(TIMEOUT);
+    }
+
+    void awaitSuccess(Duration timeout) throws Exception {
         process.getOutputStream().close();
-        boolean exited = process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        boolean exited = process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS);
         assertThat(exited && process.exitValue() == 0)
                 .as("success of the command:%n%s", output())
                 .isTrue();
@@ -80,7 +84,7 @@ final class ShopProcess implements AutoCloseable {
         return output().lines().filter(line -> line.startsWith(RESPONSE)).toList();
     }
 
-    private String output() throws IOException {
+    String output() throws IOException {
         return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -21,6 +22,8 @@ import org.springframework.boot.flyway.autoconfigure.FlywayMigrationStrategy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Migrates the database at start-up, and then runs each line of standard input as a request, in the protocol of {@code ShopProcess}. */
@@ -61,8 +64,10 @@ public class Shop {
     private final TransactionTemplate transactions;
     private final Accounts accounts;
     private final Purchases purchases;
+    private final DataSource database;
 
-    Shop(TransactionTemplate transactions, Accounts accounts, Purchases purchases) {
+    Shop(TransactionTemplate transactions, Accounts accounts, Purchases purchases, DataSource database) {
+        this.database = database;
         this.transactions = transactions;
         this.accounts = accounts;
         this.purchases = purchases;
@@ -103,6 +108,8 @@ public class Shop {
         switch (verb) {
             case "add" -> add(name, Duration.ZERO);
             case "add-concurrently" -> addConcurrently(name);
+            case "nested" -> addAroundRollback(name);
+            case "count" -> countRows();
             case "delete" -> transactions.executeWithoutResult(status -> accounts.deleteByName(name));
             default -> throw new IllegalArgumentException("unknown request " + verb);
         }
@@ -121,6 +128,29 @@ public class Shop {
                 purchases.save(purchase);
             }
         });
+    }
+
+    /** Uses JDBC's transaction manager, because JPA has no nested transactions. */
+    private void addAroundRollback(String name) {
+        JdbcTemplate sql = new JdbcTemplate(database);
+        TransactionTemplate nested = new TransactionTemplate(new JdbcTransactionManager(database));
+        nested.setPropagationBehavior(TransactionTemplate.PROPAGATION_NESTED);
+        nested.executeWithoutResult(outer -> {
+            sql.update("INSERT INTO account(id, name, email) VALUES (1, ?, '')", name);
+            nested.executeWithoutResult(inner -> {
+                sql.update("INSERT INTO account(name, email) VALUES ('undone', '')");
+                inner.setRollbackOnly();
+            });
+            sql.update("INSERT INTO purchase(account_id) VALUES (1), (1)");
+        });
+    }
+
+    private void countRows() {
+        String sql = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10000) SELECT i FROM n";
+        List<Integer> rows = new JdbcTemplate(database).queryForList(sql, Integer.class);
+        if (!rows.equals(IntStream.rangeClosed(1, 10_000).boxed().toList())) {
+            throw new IllegalStateException("got " + rows.size() + " rows");
+        }
     }
 
     private void addConcurrently(String name) {
