@@ -24,6 +24,8 @@
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
+    <!-- REGEXP in linear time -->
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <!-- only the Netty inside it, for the peer transport: one network stack in the process (docs/adr/0003) -->

@@ -1802,6 +1802,10 @@ components:
           type: array
           description: The partial failures that the node observes. Absent if there are none.
           items: {$ref: '#/components/schemas/Impairment'}
+        sqlExtensions:
+          type: array
+          description: The node's SQLite extensions, and its application's functions and collations. Absent if there are none.
+          items: {type: string}
         limitsReached:
           type: array
           description: The limits that clients have met in the last ten minutes, as labels of `quorlite_limit_reached_total`. Absent if there are none.

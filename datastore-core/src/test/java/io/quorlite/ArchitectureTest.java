@@ -65,14 +65,15 @@ class ArchitectureTest {
             etcdformat.bolt:
             etcdformat:        auth backup.checksum etcdformat.bolt kvstore.. lease mvcc storage.sqlite system
             backup:            auth backup.checksum etcdformat.. kvstore.. mvcc sql.storage storage.. system
+            sql.changes:
             sql.common:        command storage.sqlite
             sql.function:      command sql.common
             sql.statement:     command sql.common sql.function storage.sqlite
-            sql.pages:         sql.common storage.sqlite
+            sql.pages:         sql.common storage.files storage.sqlite
             sql.legacy:        command sql.common sql.function sql.pages sql.statement storage.sqlite
-            sql.write:         command sql.common sql.function sql.legacy sql.pages sql.statement storage.sqlite
-            sql.session:       command sql.common sql.statement sql.write storage.sqlite
-            sql.storage:       command sql.common sql.function sql.legacy sql.pages sql.session sql.statement sql.write storage.sqlite storage.files
+            sql.write:         command storage.files sql.common sql.function sql.legacy sql.pages sql.statement storage.sqlite
+            sql.session:       command sql.changes sql.common sql.statement sql.write storage.sqlite
+            sql.storage:       command sql.changes sql.common sql.function sql.legacy sql.pages sql.session sql.statement sql.write storage.sqlite storage.files
             """;
 
     private static final DescribedPredicate<JavaClass> MAP_OR_SET =

@@ -6,13 +6,20 @@ import io.quorlite.internal.sql.replication.SqlExports;
 import io.quorlite.internal.sql.routing.DatabaseCatalog;
 import io.quorlite.internal.sql.routing.DatabaseSessions;
 import io.quorlite.internal.sql.routing.ReplicaExportGuard;
+import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.jdbc.QuorliteDataSource;
+import io.quorlite.jdbc.session.ChangeNotification;
 import io.quorlite.jdbc.session.SessionSource;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The API for the cluster's replicated SQL databases. A database name consists of at most 100 letters, digits, dots,
@@ -27,6 +34,7 @@ public final class Databases {
     private final DatabaseSessions sessions;
     private final ReplicaExportGuard exportGuard;
     private final SqlExports exports;
+    private final List<String> extensions;
 
     Databases(SqlParts sql, Callbacks callbacks) {
         this.callbacks = callbacks;
@@ -34,6 +42,7 @@ public final class Databases {
         this.sessions = sql.sessions();
         this.exportGuard = sql.exportCheck();
         this.exports = sql.exports();
+        this.extensions = sql.extensions();
     }
 
     /**
@@ -120,6 +129,35 @@ public final class Databases {
         return sessions.source(name, create);
     }
 
+    /**
+     * Calls {@code listener} after commits to an existing database have become readable on this member. The first call follows at once, and says that anything may have
+     * changed. The calls run one at a time on the callback threads, and may block. Changes during a call are merged into the next one, and never missed.
+     *
+     * @param tables the tables and views to follow; empty for the whole database
+     * @return a future whose cancellation ends the subscription. It fails if the listener throws, the database is dropped, the store closes, or no quorum responds while the
+     *     database is being replaced
+     * @throws IllegalArgumentException if the name is invalid, or the tables' names exceed 16,384 characters together
+     */
+    public CompletableFuture<Void> listen(String name, Set<String> tables, Consumer<ChangeNotification> listener) {
+        return listenAsync(name, tables, callbacks.executor(), change -> {
+            listener.accept(change);
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
+    /**
+     * Follows a database as {@link #listen} does, for a listener that does not block. The next call waits until the stage of the previous call has completed.
+     *
+     * @param executor runs the calls; must not run them on the submitting thread
+     */
+    public CompletableFuture<Void> listenAsync(
+            String name,
+            Set<String> tables,
+            Executor executor,
+            Function<ChangeNotification, CompletionStage<?>> listener) {
+        return callbacks.after(catalog.listen(name, tables, executor, listener));
+    }
+
     /** The consistency required when an SQL database is exported to a file. */
     public enum Export {
         /**
@@ -162,5 +200,20 @@ public final class Databases {
      */
     public FileChannel openFile(String name, Export what) throws IOException {
         return exports.open(exportGuard.exportable(name, what == Export.WHOLE));
+    }
+
+    /**
+     * Returns whether this member has stopped applying a database's commits, until it has a snapshot or free disk space. Does no I/O. This method is not API.
+     *
+     * @hidden
+     */
+    public boolean isSuspended(String name) {
+        SqlDatabase database = catalog.database(name);
+        return database != null && (database.needsSnapshot() || database.isPaused());
+    }
+
+    /** Returns sorted descriptions of this member's SQLite extensions, and of the application's functions and collations. All members should have the same. */
+    public List<String> extensions() {
+        return extensions;
     }
 }

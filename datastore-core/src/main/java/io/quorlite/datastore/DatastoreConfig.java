@@ -354,6 +354,7 @@ public record DatastoreConfig(
         private Duration sqlStatementTimeout = SqlOptions.DEFAULT.statementTimeout();
         private final List<SqlOptions.Function> sqlFunctions = new ArrayList<>();
         private final List<SqlOptions.Collation> sqlCollations = new ArrayList<>();
+        private final List<Path> sqlExtensions = new ArrayList<>();
 
         private Builder(Path directory) {
             this.directory = directory;
@@ -473,6 +474,14 @@ public record DatastoreConfig(
             return this;
         }
 
+        /**
+         * Loads a native SQLite extension into all SQL databases. Every member needs the same extensions. Native code can crash the process, and every SQL client can call it.
+         */
+        public Builder sqlExtension(Path library) {
+            sqlExtensions.add(library);
+            return this;
+        }
+
         /** Sets the size limit of the keys and values in one request, in bytes. Default: 1.5 MiB. */
         public Builder requestBytesMax(int requestBytesMax) {
             this.requestBytesMax = requestBytesMax;
@@ -576,7 +585,7 @@ public record DatastoreConfig(
                     peerSecurity,
                     roleTargets,
                     sqlQuotaBytes,
-                    new SqlOptions(sqlStatementTimeout, sqlFunctions, sqlCollations),
+                    new SqlOptions(sqlStatementTimeout, sqlFunctions, sqlCollations, sqlExtensions),
                     historyRetention,
                     existingCluster);
         }

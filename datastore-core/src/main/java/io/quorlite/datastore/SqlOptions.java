@@ -1,5 +1,6 @@
 package io.quorlite.datastore;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -15,15 +16,23 @@ import java.util.regex.Pattern;
  * @param statementTimeout the time after which the leader cancels a statement of a write transaction; 1 ms to 365 days
  * @param functions the application's scalar functions; no two may have the same name and argument count
  * @param collations the application's collations; no two may have the same name
+ * @param extensions the libraries of native SQLite extensions
  */
-public record SqlOptions(Duration statementTimeout, List<Function> functions, List<Collation> collations) {
+public record SqlOptions(
+        Duration statementTimeout, List<Function> functions, List<Collation> collations, List<Path> extensions) {
     private static final Duration STATEMENT_TIMEOUT_MAX = Duration.ofDays(365);
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,254}");
 
     /** A statement timeout of 10 minutes, and no functions or collations. */
     public static final SqlOptions DEFAULT = new SqlOptions(Duration.ofMinutes(10), List.of(), List.of());
 
+    /** Creates settings without native extensions. */
+    public SqlOptions(Duration statementTimeout, List<Function> functions, List<Collation> collations) {
+        this(statementTimeout, functions, collations, List.of());
+    }
+
     public SqlOptions {
+        extensions = List.copyOf(extensions);
         functions = List.copyOf(functions);
         collations = List.copyOf(collations);
         if (statementTimeout.compareTo(Duration.ofMillis(1)) < 0

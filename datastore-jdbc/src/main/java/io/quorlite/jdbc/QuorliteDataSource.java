@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.List;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,15 @@ public final class QuorliteDataSource implements DataSource {
      */
     public QuorliteDataSource immediate() {
         return with(options.transaction().immediate(true));
+    }
+
+    /**
+     * Returns a listener for the changes of these tables or views, or of the whole database if none is named. Does not connect. The member must run release 0.5 or later.
+     *
+     * @throws IllegalArgumentException if the names exceed 16,384 characters together
+     */
+    public ChangeListener listen(String... tables) {
+        return new ChangeListener(database, List.of(tables));
     }
 
     private QuorliteDataSource with(Transaction changed) {

@@ -6,6 +6,8 @@ import io.quorlite.watch.WatchStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,11 @@ public final class Callbacks {
     /** Opens a watch stream with {@code opener}, and calls the methods of {@code sink} as callbacks. */
     public WatchStream watch(WatchSink sink, Function<WatchSink, WatchStream> opener) {
         return queue == null ? opener.apply(sink) : QueuedWatch.open(sink, opener, queue);
+    }
+
+    /** Returns the executor of callbacks that must not run on the calling thread. */
+    public Executor executor() {
+        return queue == null ? ForkJoinPool.commonPool() : queue;
     }
 
     /** Waits briefly for the pending callbacks, and releases the threads. Call it after the member has closed. */

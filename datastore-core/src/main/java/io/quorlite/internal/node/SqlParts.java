@@ -11,7 +11,7 @@ import io.quorlite.internal.kv.proposal.SystemCalls;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.sql.function.ApplicationExtensions;
-import io.quorlite.internal.sql.function.SqlExtensions;
+import io.quorlite.internal.sql.function.ExtensionLibrary;
 import io.quorlite.internal.sql.replication.CommitGroupProposer;
 import io.quorlite.internal.sql.replication.SqlExports;
 import io.quorlite.internal.sql.replication.SqlLogDispatcher;
@@ -26,6 +26,10 @@ import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.sql.storage.SqlScrub;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.members.ClusterVersion;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -49,7 +53,8 @@ public record SqlParts(
         SqlExports exports,
         StoreSnapshots snapshots,
         SqlRebuild rebuild,
-        SqlScrub scrub) {
+        SqlScrub scrub,
+        List<String> extensions) {
     static SqlParts of(
             DatastoreConfig config,
             DataDirectory directory,
@@ -60,7 +65,9 @@ public record SqlParts(
             HealthParts health,
             NodeThreads threads,
             MemberEnvironment environment,
-            NodeFailure failure) {
+            NodeFailure failure)
+            throws IOException {
+        ApplicationExtensions extensions = load(config.sqlOptions());
         long timeoutNanos = config.requestTimeout().toNanos();
         LongSupplier seeds = environment.random();
         SqlDatabases all = new SqlDatabases(
@@ -77,7 +84,7 @@ public record SqlParts(
                         health.applySpace(),
                         () -> version.isAtLeast(0, 3),
                         () -> version.isAtLeast(0, 4),
-                        extensions(config.sqlOptions())));
+                        extensions));
         all.quota().set(config.sqlQuotaBytes());
         SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());
         DatabaseCatalog catalog = new DatabaseCatalog(
@@ -100,10 +107,15 @@ public record SqlParts(
                 exports,
                 new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
                 new SqlRebuild(config.name(), state, log.applied(), log.replication(), all, threads.sql()),
-                all.newScrub());
+                all.newScrub(),
+                extensions.descriptions());
     }
 
-    private static SqlExtensions extensions(SqlOptions options) {
+    private static ApplicationExtensions load(SqlOptions options) throws IOException {
+        List<ExtensionLibrary> libraries = new ArrayList<>();
+        for (Path file : options.extensions()) {
+            libraries.add(ExtensionLibrary.inspect(file));
+        }
         return new ApplicationExtensions(
                 options.functions().stream()
                         .map(function -> new ApplicationExtensions.Scalar(
@@ -113,6 +125,7 @@ public record SqlParts(
                                 function.body()::call))
                         .toList(),
                 options.collations().stream()
-                        .collect(Collectors.toMap(SqlOptions.Collation::name, SqlOptions.Collation::order)));
+                        .collect(Collectors.toMap(SqlOptions.Collation::name, SqlOptions.Collation::order)),
+                libraries);
     }
 }

@@ -9,19 +9,43 @@ import io.quorlite.etcd.internal.auth.UserSqlPermissions;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.internal.metrics.HranaMetrics;
 import io.quorlite.etcd.internal.usage.RequestUsage;
+import io.quorlite.jdbc.session.ChangeNotification;
 import io.quorlite.jdbc.session.internal.remote.HostLimits;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import io.quorlite.server.internal.flow.CallOrigin;
+import io.quorlite.server.internal.hrana.ChangeEvents;
 import io.quorlite.server.internal.hrana.HranaService;
 import io.quorlite.server.internal.http.HttpService;
 import io.quorlite.server.internal.metrics.MetricsText;
 import io.quorlite.server.internal.sql.SessionService;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL services of the client port, JDBC's and Hrana, which share their threads and limits. Hrana is loaded at its first request. Thread-safe. */
 final class SqlServices {
     private record Hrana(HranaService service, HranaAuthenticator authenticator, HranaMetrics metrics) {}
+
+    private record StoreChanges(Datastore store) implements ChangeEvents.Source {
+        @Override
+        public CompletableFuture<Void> listen(
+                String database,
+                Set<String> tables,
+                Executor executor,
+                Function<ChangeNotification, CompletionStage<?>> listener) {
+            return store.databases().listenAsync(database, tables, executor, listener);
+        }
+
+        @Override
+        public boolean isCurrent(String database) {
+            return store.recentReplication().leaderId() != 0
+                    && !store.databases().isSuspended(database);
+        }
+    }
 
     private final Datastore store;
     private final AuthInterceptor auth;
@@ -63,7 +87,7 @@ final class SqlServices {
             HranaMetrics metrics = new HranaMetrics();
             loaded = new Hrana(
                     new HranaService(
-                            host, metrics, () -> store.recentReplication().isLeader()),
+                            host, metrics, () -> store.recentReplication().isLeader(), new StoreChanges(store)),
                     new HranaAuthenticator(store, auth, tokens, usage),
                     metrics);
             hrana = loaded;

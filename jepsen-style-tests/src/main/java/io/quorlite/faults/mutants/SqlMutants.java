@@ -17,6 +17,11 @@ final class SqlMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of(
+                        "sql-notification-dropped",
+                        "some commits cause no change notification",
+                        "sql-bank",
+                        Rewrite.advice(SQL + "changes.TableChanges", "publish", EveryFifth.class)),
+                Mutant.of(
                         "sql-conflict-unseen",
                         "an SQL transaction commits although another one changed the data that it read",
                         "sql-bank",
@@ -46,6 +51,13 @@ final class SqlMutants {
                         Rewrite.advice(SQL + "write.WriteQueue", "idleNanos", LongIdle.class),
                         // the only direct call of row() adds the rowid to the hash
                         Rewrite.withoutCalls(SQL + "write.TransactionTranscript", "executeAndRecord", "row")));
+    }
+
+    static final class EveryFifth {
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean skip(@Advice.Argument(0) long index) {
+            return index % 5 == 0;
+        }
     }
 
     static final class Ungated {

@@ -176,8 +176,15 @@ public final class Run {
         watchers.start("watches", 100, () -> watching.poll(true));
         LeaderLog leaders = new LeaderLog(cluster, history);
         watchers.start("leaders", 100, leaders::poll);
-        applyLoadAndFaults(cluster, history, load, watching);
-        recover(cluster, history);
+        try (NotifiedCaches caches =
+                cell.workload() == Workload.SQL_BANK ? new NotifiedCaches(cluster, random(5)) : null) {
+            applyLoadAndFaults(cluster, history, load, watching, caches);
+            recover(cluster, history);
+            if (caches != null) {
+                ownVerdicts.add(
+                        caches.verdict(healthy(cluster), mutant == null ? SETTLE_SECONDS : MUTANT_SETTLE_SECONDS));
+            }
+        }
         if (cell.arbiter()) {
             ownVerdicts.add(new ArbiterCheck(cluster).verdict(healthy(cluster), HEALTH_LIMIT));
         }
@@ -193,13 +200,17 @@ public final class Run {
     }
 
     /** Runs the clients and injects faults for the configured duration of the run. */
-    private void applyLoadAndFaults(FaultCluster cluster, HistoryRecorder history, Load load, Watches watching)
+    private void applyLoadAndFaults(
+            FaultCluster cluster, HistoryRecorder history, Load load, Watches watching, @Nullable NotifiedCaches caches)
             throws IOException, InterruptedException {
         history.phase("load");
         TaskGroup clients = new TaskGroup();
         for (int i = 0; i < WORKERS; i++) {
             Worker worker = worker(cluster, history, 10 + i);
             clients.start("worker-" + i, 0, () -> load.step(worker));
+        }
+        if (caches != null) {
+            caches.startIn(clients);
         }
         Worker operator = worker(cluster, history, 4);
         clients.start("operator", 1_000, () -> load.operate(operator, watching));

@@ -23,8 +23,8 @@ class ArchitectureTest {
     private static final Pattern PUBLIC_TYPE = Pattern.compile("(?m)^public ");
 
     /** The API types that are in no baseline of the previous release. A type that is added here can never be removed. */
-    private static final Set<String> OTHER_API_TYPES =
-            Set.of("HistoryRetention", "QuorliteNode", "QuorliteAutoConfiguration");
+    private static final Set<String> OTHER_API_TYPES = Set.of(
+            "HistoryRetention", "QuorliteNode", "ChangeNotification", "ChangeListener", "QuorliteAutoConfiguration");
 
     @Test
     void publicTypesOutsideInternalPackagesAreExactlyTheApi() throws IOException {

@@ -196,7 +196,17 @@ class SpringBootIT {
         join(2, 0);
         awaitCompleteCluster();
         assertThat(quorlite(1, "sql", "shop", "-c", "SELECT id FROM sale")).contains(sold);
-        assertThat(CommandResult.run(Path.of("curl"), folder, "-sS", "--unix-socket", data(1) + "/run/etcd.sock", "-d", "{\"key\":\"aw==\"}", "http://localhost/v3/kv/put").all()).contains("revision");
+        assertThat(CommandResult.run(
+                                Path.of("curl"),
+                                folder,
+                                "-sS",
+                                "--unix-socket",
+                                data(1) + "/run/etcd.sock",
+                                "-d",
+                                "{\"key\":\"aw==\"}",
+                                "http://localhost/v3/kv/put")
+                        .all())
+                .contains("revision");
         assertThat(quorlite(1, "top")).contains("shop");
         quorlite(1, "backup", "create", folder.resolve("manual").toString());
         quorlite(1, "sql", "shop", "-c", "DELETE FROM sale");

@@ -11,6 +11,7 @@ import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -102,6 +103,27 @@ class SqlFrameworksIT {
         shop.ok("add eve");
         shop.ok("delete cy");
         assertAccounts("dee", "eve");
+    }
+
+    /** {@code SqlClientsTest} checks the same for Django. */
+    @ParameterizedTest
+    @EnumSource(names = {"SPRING_FLYWAY", "SQLALCHEMY", "PRISMA", "KNEX"})
+    void commitsAfterANestedRollbackAndReadsALargeResult(Framework framework) throws Exception {
+        deploy(framework);
+        start(framework.create).awaitSuccess();
+        ShopProcess shop = start(framework.serve);
+        shop.ok("nested ann");
+        assertAccounts("ann");
+        shop.ok("count rows");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DJANGO", "SQLALCHEMY"})
+    void passesTheFrameworksOwnTestsOrFailsAsDocumented(Framework framework) throws Exception {
+        deploy(framework);
+        ShopProcess suite = start("python suite.py");
+        suite.awaitSuccess(Duration.ofMinutes(20));
+        System.out.println(suite.output());
     }
 
     /** Four threads each run ten transactions that pause for 150 ms after they have read a generated key. */

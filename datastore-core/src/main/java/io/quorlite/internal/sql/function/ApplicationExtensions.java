@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Collation;
 import org.sqlite.Function;
@@ -19,7 +20,8 @@ public final class ApplicationExtensions implements SqlExtensions {
     /** The application's implementation of a function. */
     @FunctionalInterface
     public interface Body {
-        @Nullable Object call(List<@Nullable Object> arguments) throws Exception;
+        @Nullable
+        Object call(List<@Nullable Object> arguments) throws Exception;
     }
 
     /**
@@ -32,13 +34,17 @@ public final class ApplicationExtensions implements SqlExtensions {
     private final List<Scalar> functions;
     private final Map<String, Comparator<String>> collations;
     private final Set<String> names;
+    private final List<ExtensionLibrary> libraries;
 
-    public ApplicationExtensions(List<Scalar> functions, Map<String, Comparator<String>> collations) {
+    public ApplicationExtensions(
+            List<Scalar> functions, Map<String, Comparator<String>> collations, List<ExtensionLibrary> libraries) {
+        this.libraries = List.copyOf(libraries);
         this.functions = List.copyOf(functions);
         this.collations = Map.copyOf(collations);
         Set<String> all = new HashSet<>();
         functions.forEach(function -> all.add(function.name().toLowerCase(Locale.ROOT)));
         collations.keySet().forEach(name -> all.add(name.toLowerCase(Locale.ROOT)));
+        libraries.forEach(library -> all.addAll(library.names()));
         this.names = Set.copyOf(all);
     }
 
@@ -48,7 +54,28 @@ public final class ApplicationExtensions implements SqlExtensions {
     }
 
     @Override
+    public boolean hasLibraries() {
+        return !libraries.isEmpty();
+    }
+
+    /** Returns a sorted line for each extension, function and collation, by which members are compared. */
+    public List<String> descriptions() {
+        return Stream.of(
+                        libraries.stream().map(ExtensionLibrary::description),
+                        functions.stream()
+                                .map(function -> "function " + function.name() + "/" + function.argumentCount()),
+                        collations.keySet().stream().map(name -> "collation " + name))
+                .flatMap(lines -> lines)
+                .map(line -> line.toLowerCase(Locale.ROOT))
+                .sorted()
+                .toList();
+    }
+
+    @Override
     public void register(Connection connection, CollationGuard guard) throws SQLException {
+        for (ExtensionLibrary library : libraries) {
+            ExtensionLibrary.load(connection, library.file());
+        }
         for (Scalar function : functions) {
             int flags = SqlFunctions.ALL_ENCODINGS | (function.deterministic() ? Function.FLAG_DETERMINISTIC : 0);
             Function.create(

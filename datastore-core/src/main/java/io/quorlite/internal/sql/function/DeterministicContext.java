@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeterministicContext {
     private long timeMillis;
     private long totalChanges;
+    private long dataVersion;
     private SeededRandom numbers = new SeededRandom(0);
     private boolean replicated;
     private int timeless;
@@ -84,5 +85,14 @@ public final class DeterministicContext {
 
     long totalChanges() {
         return totalChanges;
+    }
+
+    /** Sets the value of {@code PRAGMA data_version}, which belongs to the session too. */
+    public void setDataVersion(long version) {
+        dataVersion = version;
+    }
+
+    long dataVersion() {
+        return dataVersion;
     }
 }

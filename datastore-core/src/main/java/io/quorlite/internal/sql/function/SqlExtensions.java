@@ -4,7 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;
 
-/** The SQL functions and collations of an embedding application. Implementations must be thread-safe. */
+/** A member's native extensions, and the SQL functions and collations of an embedding application. Implementations must be thread-safe. */
 public interface SqlExtensions {
     SqlExtensions NONE = new SqlExtensions() {
         @Override
@@ -21,4 +21,9 @@ public interface SqlExtensions {
 
     /** Registers the functions and collations on a new SQLite connection. Collations must run under that connection's {@code guard}. */
     void register(Connection connection, CollationGuard guard) throws SQLException;
+
+    /** Returns whether native extensions are loaded. */
+    default boolean hasLibraries() {
+        return false;
+    }
 }

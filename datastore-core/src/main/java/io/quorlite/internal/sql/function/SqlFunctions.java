@@ -23,6 +23,9 @@ public final class SqlFunctions implements AutoCloseable {
     /** The number of heap copies made of a string while a function returns it to SQLite. */
     private static final int COPIES = 3;
 
+    /** The internal function behind {@code PRAGMA data_version}. */
+    public static final String DATA_VERSION = "_quorlite_data_version";
+
     private static final int ANY_NUMBER = -1;
     private static final int PLAIN = 0;
 
@@ -52,6 +55,11 @@ public final class SqlFunctions implements AutoCloseable {
             throws SQLException {
         SqlFunctions functions = new SqlFunctions(deterministicContext, new PlainSqlite());
         add(connection, "total_changes", 0, PLAIN, call -> deterministicContext.totalChanges());
+        add(connection, DATA_VERSION, 0, PLAIN, call -> deterministicContext.dataVersion());
+        add(connection, "regexp", 2, Function.FLAG_DETERMINISTIC, new Regexp());
+        for (String name : Variance.NAMES) {
+            Function.create(connection, name, new Variance(name), 1, INNOCUOUS);
+        }
         functions.addRandom(connection);
         functions.addTime(connection);
         functions.addMath(connection);

@@ -28,14 +28,20 @@ public final class StatementRecorder {
     private static final String UNTIL_FINALIZED =
             " until the upgrade to 0.3 is finalized ('node-agent upgrade finalize' or Datastore.finalizeUpgrade())";
 
-    /** Functions whose result depends on the SQLite build or on the connection. */
+    /** Functions whose result depends on the SQLite build or on the connection, or that release 0.2 lacks. */
     private static final List<String> LOCAL_FUNCTIONS = List.of(
             "total_changes",
             "sqlite_version",
             "sqlite_source_id",
             "sqlite_compileoption_get",
             "sqlite_compileoption_used",
-            "fts5_source_id");
+            "fts5_source_id",
+            "regexp",
+            "stddev",
+            "stddev_pop",
+            "stddev_samp",
+            "var_pop",
+            "var_samp");
 
     private final long seed;
     private final long groupMillis;

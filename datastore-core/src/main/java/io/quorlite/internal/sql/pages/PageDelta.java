@@ -4,7 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The encoding of a changed page in a log entry, as the byte ranges in which it differs from its previous content. Numbers are big-endian.
@@ -60,5 +62,16 @@ final class PageDelta {
             int offset = in.getShort() & 0xffff;
             in.get(content, offset, (in.getShort() & 0xffff) + 1);
         }
+    }
+
+    /** Returns the numbers of the pages in a chunk. */
+    static List<Integer> pageNumbers(byte[] chunk, int pageBytes) {
+        List<Integer> pages = new ArrayList<>();
+        byte[] discarded = new byte[pageBytes];
+        for (ByteBuffer in = ByteBuffer.wrap(chunk); in.hasRemaining(); patch(in, discarded)) {
+            pages.add(in.getInt());
+            in.getInt(); // the CRC
+        }
+        return pages;
     }
 }

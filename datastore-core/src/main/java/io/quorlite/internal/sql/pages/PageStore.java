@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -346,6 +347,15 @@ public final class PageStore implements Closeable {
                 committed = null; // SQLite has reset the WAL
             }
         }
+    }
+
+    /**
+     * Returns the root pages of the b-trees that the newest commit has changed, or none if they are unknown. Must not overlap an update or a checkpoint.
+     *
+     * @param chunk the commit's only chunk
+     */
+    public Set<Integer> changedRoots(byte[] chunk) throws IOException {
+        return new PointerMap(committedVersion(), pageBytes).roots(PageDelta.pageNumbers(chunk, pageBytes));
     }
 
     /** Returns the length of the WAL file. */

@@ -10,6 +10,8 @@ import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.system.DatabaseRecord;
+import io.quorlite.jdbc.session.ChangeNotification;
+import io.quorlite.jdbc.session.internal.ChangePoll;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
@@ -18,8 +20,12 @@ import io.quorlite.system.SystemTxn.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +73,16 @@ public final class DatabaseCatalog {
         return !DatabaseRecord.isName(name)
                 ? CompletableFuture.completedFuture(false)
                 : change(() -> dropOnce(name, found)).thenApply(done -> found.get());
+    }
+
+    /** Implements {@code Databases.listenAsync}. */
+    public CompletableFuture<Void> listen(
+            String name,
+            Set<String> tables,
+            Executor executor,
+            Function<ChangeNotification, CompletionStage<?>> listener) {
+        requireName(name);
+        return new ChangeSubscription(this, name, ChangePoll.filter(tables), executor, listener).start();
     }
 
     public List<String> names() {

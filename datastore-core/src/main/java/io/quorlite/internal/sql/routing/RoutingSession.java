@@ -117,7 +117,8 @@ final class RoutingSession implements Session {
      * where the last write ran, locally or on the leader.
      */
     private static boolean readsSessionState(Request request) {
-        return SqlText.split(request.sql()).stream().anyMatch(text -> text.asksForRowid() || text.asksForChanges());
+        return SqlText.split(request.sql()).stream()
+                .anyMatch(text -> text.asksForRowid() || text.asksForChanges() || text.asksForDataVersion());
     }
 
     private Request withReadYourWrites(Request request) {

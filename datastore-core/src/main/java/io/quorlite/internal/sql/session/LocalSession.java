@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.session;
 
 import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.changes.TableChanges;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
@@ -18,6 +19,7 @@ import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import io.quorlite.jdbc.session.internal.ChangePoll;
 import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.jdbc.session.internal.SqlText;
 import java.util.ArrayList;
@@ -56,6 +58,7 @@ public final class LocalSession implements Session {
     private final BooleanSupplier hasDatabaseSettings;
     private final OpenSessions all;
     private final OpenCursors cursors;
+    private final SessionChanges changes;
     private final RequestSavepoint savepoint;
     private final SessionMemory.Account account;
     private final ReentrantLock calls = new ReentrantLock(); // guards the non-volatile fields
@@ -73,12 +76,14 @@ public final class LocalSession implements Session {
             ReadBarrier barrier,
             ScheduledExecutorService timer,
             OpenSessions openSessions,
-            BooleanSupplier hasDatabaseSettings) {
+            BooleanSupplier hasDatabaseSettings,
+            TableChanges changes) {
         this.hasDatabaseSettings = hasDatabaseSettings;
         this.barrier = barrier;
         this.all = openSessions;
         this.session = sessions.apply(new LevelBarrier());
         this.timeout = new StatementTimeout(timer, session::cancel);
+        this.changes = new SessionChanges(changes, barrier, session.waits());
         this.cursors = new OpenCursors(session::read);
         this.savepoint = new RequestSavepoint(session);
         this.account = openSessions.memory().open();
@@ -110,9 +115,10 @@ public final class LocalSession implements Session {
             ReadBarrier barrier,
             ScheduledExecutorService timer,
             OpenSessions openSessions,
-            BooleanSupplier hasDatabaseSettings)
+            BooleanSupplier hasDatabaseSettings,
+            TableChanges changes)
             throws SessionException {
-        LocalSession opened = new LocalSession(sessions, barrier, timer, openSessions, hasDatabaseSettings);
+        LocalSession opened = new LocalSession(sessions, barrier, timer, openSessions, hasDatabaseSettings, changes);
         try {
             openSessions.add(opened, timer);
         } catch (SqlFailure closed) {
@@ -232,6 +238,13 @@ public final class LocalSession implements Session {
 
     @Override
     public Results execute(Request request) throws SessionException {
+        if (ChangePoll.is(request)) {
+            if (inTransaction) {
+                throw new SessionException(
+                        Condition.REFUSED, "cannot wait for changes inside a transaction; commit or roll back first");
+            }
+            return call(request.timeoutMillis(), () -> changes.poll(ChangePoll.of(request)));
+        }
         List<SqlText> texts = SqlText.split(request.sql());
         return call(request.timeoutMillis(), () -> {
             if (inTransaction) {
@@ -506,6 +519,7 @@ public final class LocalSession implements Session {
         cursors.clear();
         try {
             if (closed || ended) {
+                changes.close();
                 session.close();
             } else {
                 session.abort();

@@ -184,7 +184,8 @@ final class SessionReads {
      * Runs a query in auto-commit mode, if possible while the read barrier is in flight. Returns null if the statement
      * is not a query.
      */
-    @Nullable List<SqlResult> queryAutoCommit(
+    @Nullable
+    List<SqlResult> queryAutoCommit(
             TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets, boolean readOnly)
             throws SqlFailure {
         if (parameterSets.size() != 1) { // await the barrier first: a recorded batch cannot be rerun if stale
@@ -279,6 +280,7 @@ final class SessionReads {
     private ReadConnection<SqlReader> borrowLatest(TransactionTranscript current) throws SqlFailure {
         ReadConnection<SqlReader> taken = readers.borrow(abort);
         taken.reader().lendTo(current.seed(), current.sessionState());
+        taken.reader().setDataVersion(current.ownCommits());
         taken.reader().limits().setAccount(account);
         activate(taken.reader());
         return taken;

@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.session;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.CancellableWait;
+import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
@@ -39,6 +40,7 @@ public final class TransactionRunner implements AutoCloseable {
     private SessionState sessionState = new SessionState(0, 0);
     private @Nullable TransactionTranscript transcript; // null outside a transaction
     private @Nullable Savepoints savepoints; // set only if the transaction began with SAVEPOINT
+    private OwnCommits ownCommits = OwnCommits.NONE;
     private boolean readOnly;
     private boolean foreignKeysOff;
     private boolean guardDrops;
@@ -86,6 +88,11 @@ public final class TransactionRunner implements AutoCloseable {
     /** Returns the approximate heap size of the open transaction, in bytes. */
     long heldBytes() {
         return transcript == null ? 0 : transcript.heldBytes();
+    }
+
+    /** Returns the waits that {@link #cancel} interrupts. */
+    CancellableWait waits() {
+        return waits;
     }
 
     public boolean inTransaction() {
@@ -231,8 +238,7 @@ public final class TransactionRunner implements AutoCloseable {
     }
 
     private void importFile(Path file, boolean overwrite) throws SqlFailure {
-        ScheduledTransaction writing =
-                newWrite(new TransactionTranscript(seeds.getAsLong(), sessionState, account), false);
+        ScheduledTransaction writing = newWrite(newTranscript(), false);
         scheduled = writing;
         try {
             leader.importFile(writing, file, overwrite);
@@ -363,6 +369,12 @@ public final class TransactionRunner implements AutoCloseable {
         return taken;
     }
 
+    private TransactionTranscript newTranscript() {
+        TransactionTranscript created = new TransactionTranscript(seeds.getAsLong(), sessionState, account);
+        created.setOwnCommits(ownCommits);
+        return created;
+    }
+
     private ScheduledTransaction newWrite(TransactionTranscript current, boolean immediate) {
         current.setGuardDrops(guardDrops);
         return leader.newTransaction(
@@ -378,7 +390,7 @@ public final class TransactionRunner implements AutoCloseable {
 
     private List<SqlResult> runAutoCommit(String sql, StatementKind kind, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
-        TransactionTranscript only = new TransactionTranscript(seeds.getAsLong(), sessionState, account);
+        TransactionTranscript only = newTranscript();
         if (kind == StatementKind.MAYBE_QUERY && !hasConnectionState()) {
             List<SqlResult> queryResults = reads.queryAutoCommit(only, sql, parameterSets, readOnly);
             if (queryResults != null) {
@@ -389,7 +401,9 @@ public final class TransactionRunner implements AutoCloseable {
         ScheduledTransaction writing = newWrite(only, false);
         scheduled = writing;
         try {
-            return leader.executeAndCommit(writing, sql, parameterSets);
+            List<SqlResult> results = leader.executeAndCommit(writing, sql, parameterSets);
+            ownCommits = writing.ownCommits();
+            return results;
         } finally {
             sessionState = writing.sessionState();
             scheduled = null;
@@ -405,7 +419,7 @@ public final class TransactionRunner implements AutoCloseable {
         if (transcript != null) {
             throw SqlFailure.ofStatement(1, "cannot start a transaction within a transaction");
         }
-        TransactionTranscript open = new TransactionTranscript(seeds.getAsLong(), sessionState, account);
+        TransactionTranscript open = newTranscript();
         transcript = open;
         if (immediate) {
             try {
@@ -427,6 +441,7 @@ public final class TransactionRunner implements AutoCloseable {
         try {
             if (writing != null) {
                 leader.commit(writing);
+                ownCommits = writing.ownCommits();
                 sessionState = writing.sessionState();
             }
             reads.keepCursors();

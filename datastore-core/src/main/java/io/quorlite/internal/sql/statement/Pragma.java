@@ -154,6 +154,10 @@ record Pragma(String name, @Nullable String argument) {
             Map.entry("memory", "2"),
             Map.entry("extra", "3"));
 
+    /** The values that clients read for ignored settings that differ between the read and write connections. */
+    static final Map<String, Integer> REPORTED =
+            Map.of("cache_size", -2000, "cache_spill", 1, "wal_autocheckpoint", 1000);
+
     static boolean isPragma(String sql) {
         SqlTokens tokens = new SqlTokens(sql);
         return tokens.next() && tokens.word().equals("PRAGMA");
@@ -221,7 +225,8 @@ record Pragma(String name, @Nullable String argument) {
      * returns the assigned number, because the actual value may differ between the read and write connections, which
      * would make a transaction that writes later fail with a conflict.
      */
-    @Nullable String resultQuery() {
+    @Nullable
+    String resultQuery() {
         if (name.equals("journal_mode") || name.equals("locking_mode")) {
             return "PRAGMA " + name;
         }
@@ -240,7 +245,8 @@ record Pragma(String name, @Nullable String argument) {
     }
 
     /** Returns the argument as a boolean, or null if the argument is not a boolean. */
-    @Nullable Boolean flag() {
+    @Nullable
+    Boolean flag() {
         return switch (String.valueOf(argument).toLowerCase(Locale.ROOT)) {
             case "1", "on", "true", "yes" -> true;
             case "0", "off", "false", "no" -> false;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.statement;
 
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.function.SqlFunctions;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.sql.Connection;
@@ -26,15 +27,24 @@ public final class ReservedNames {
 
     private static final String DATABASES = PREFIX + "_database_list";
 
-    private static final Map<String, String> PRAGMAS = Map.of("table_list", TABLES, "database_list", DATABASES);
+    private static final Map<String, String> PRAGMAS =
+            Map.of("table_list", TABLES, "database_list", DATABASES, "data_version", SqlFunctions.DATA_VERSION);
 
     private static final Map<String, String> VIEWS_BY_TABLE = Map.of(
-            "sqlite_schema", SCHEMA,
-            "sqlite_master", SCHEMA,
-            "sqlite_temp_schema", TEMP_SCHEMA,
-            "sqlite_temp_master", TEMP_SCHEMA,
-            "pragma_table_list", TABLES,
-            "pragma_database_list", DATABASES);
+            "sqlite_schema",
+            SCHEMA,
+            "sqlite_master",
+            SCHEMA,
+            "sqlite_temp_schema",
+            TEMP_SCHEMA,
+            "sqlite_temp_master",
+            TEMP_SCHEMA,
+            "pragma_table_list",
+            TABLES,
+            "pragma_database_list",
+            DATABASES,
+            "pragma_data_version",
+            SqlFunctions.DATA_VERSION);
 
     private static final String NOT_RESERVED = " WHERE name NOT LIKE '" + PREFIX.replace("_", "\\_") + "%' ESCAPE '\\'";
 
@@ -52,6 +62,8 @@ public final class ReservedNames {
                     "CREATE TEMP VIEW " + TEMP_SCHEMA + " AS SELECT * FROM sqlite_temp_schema" + NOT_RESERVED);
             statement.executeUpdate(
                     "CREATE TEMP VIEW " + TABLES + " AS SELECT * FROM pragma_table_list" + NOT_RESERVED);
+            statement.executeUpdate("CREATE TEMP VIEW " + SqlFunctions.DATA_VERSION + " AS SELECT "
+                    + SqlFunctions.DATA_VERSION + "() AS data_version");
             // Hide the database file's path. If an application in this process opened and closed that file, the close
             // would release SQLite's POSIX locks on it.
             statement.executeUpdate("CREATE TEMP VIEW " + DATABASES
@@ -60,8 +72,7 @@ public final class ReservedNames {
     }
 
     /**
-     * Rewrites {@code PRAGMA table_list} or {@code PRAGMA database_list} as a query of a view that hides Quorlite's
-     * internal objects. Returns any other pragma unchanged.
+     * Rewrites a pragma that would show internal objects, or the state of a pooled connection, as a query of a view. Returns any other pragma unchanged.
      */
     static String rewrite(String sql, String pragma) {
         String view = PRAGMAS.get(pragma);

@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.statement;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.ChangeCounter;
+import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
@@ -175,6 +176,11 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     /** Returns the sequence number of the last commit group visible in the current read transaction. */
     public long sequence() {
         return sequence;
+    }
+
+    /** Sets {@code PRAGMA data_version} for the session that has borrowed this connection. */
+    public void setDataVersion(OwnCommits own) {
+        context.setDataVersion(own.dataVersion(sequence));
     }
 
     /** Ends the read transaction, unless it is still current and the next client can reuse it. */

@@ -133,7 +133,7 @@ final class StatementAnalysis {
                 setsRowid |= programs == 1 && (p5 & SETS_ROWID) != 0;
                 updatesRows |= programs == 1 && (p5 & IS_UPDATE) != 0;
             }
-            case "Function" -> functions.add(name(p4));
+            case "Function", "AggStep" -> functions.add(name(p4));
             case "PureFunc" -> pureFunctions.add(name(p4));
             case "Halt", "HaltIfNull" -> fails(p2);
             case "VUpdate" -> {
@@ -278,7 +278,8 @@ final class StatementAnalysis {
     }
 
     /** Returns the savepoint name, or null if this is not a savepoint statement. */
-    @Nullable String savepoint() {
+    @Nullable
+    String savepoint() {
         return savepoint;
     }
 

@@ -181,6 +181,10 @@ final class StatementClassifier {
         if (pragma.name().equals("wal_checkpoint")) { // ignored: each member checkpoints its WAL automatically
             return StatementTraits.of(Role.QUERY, "SELECT 0 AS busy, 0 AS log, 0 AS checkpointed");
         }
+        if (pragma.argument() == null && Pragma.REPORTED.containsKey(pragma.name())) {
+            return StatementTraits.of(
+                    Role.QUERY, "SELECT " + Pragma.REPORTED.get(pragma.name()) + " AS " + pragma.name());
+        }
         if (DatabaseForeignKeys.includes(pragma)) {
             return DatabaseForeignKeys.traits(pragma);
         }

@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.storage;
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.sql.changes.TableChanges;
 import io.quorlite.internal.sql.common.ApplyPostponedException;
 import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.legacy.StatementApplier;
@@ -12,6 +13,7 @@ import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -38,11 +40,18 @@ final class CommitGroupApplier {
     private final UnappliedCommitGroups unapplied;
     private final DatabaseHealth health;
     private final ApplySpace space;
+    private final TableChanges changes;
     private volatile long pausedNanos;
     private volatile long resumeAtFreeBytes; // the free space at which a paused database is retried
 
     CommitGroupApplier(
-            OnDemandDatabase file, ApplyQueue queue, StagedChunks staged, DatabaseHealth health, ApplySpace space) {
+            OnDemandDatabase file,
+            ApplyQueue queue,
+            StagedChunks staged,
+            DatabaseHealth health,
+            ApplySpace space,
+            TableChanges changes) {
+        this.changes = changes;
         this.file = file;
         this.queue = queue;
         this.staged = staged;
@@ -139,6 +148,14 @@ final class CommitGroupApplier {
         } finally {
             taken.readers().changed(ofSchema);
         }
+        Set<String> tables = Set.of();
+        if (changes.hasListeners() && !ofSchema && last instanceof PageChunk chunk && chunk.number() == 0) {
+            if (chunk.pages().isEmpty()) {
+                return;
+            }
+            tables = taken.replica().changedTables(chunk);
+        }
+        changes.publish(entry.index(), tables);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.sql.changes.TableChanges;
 import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.ReadBarrier;
@@ -23,6 +24,7 @@ import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -119,6 +121,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     private final StagedChunks staged;
     private final OnDemandDatabase file;
     private final CommitGroupApplier applier;
+    private final TableChanges changes;
     private volatile long servingFrom;
 
     /**
@@ -173,7 +176,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                 sessions::isEmpty,
                 beforeOpen,
                 () -> sessions.expireIdle(BLOCKING_IDLE_NANOS));
-        this.applier = new CommitGroupApplier(file, queue, staged, health, environment.applySpace());
+        this.changes = new TableChanges(environment.threads());
+        this.applier = new CommitGroupApplier(file, queue, staged, health, environment.applySpace(), changes);
     }
 
     /** Creates the instance that replaces this one after {@link #closeForReplacement}. */
@@ -196,9 +200,14 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     void loadPosition() throws IOException {
         if (file.loadPosition()) {
             long sequence = position().sequence();
+            changes.publish(position().appliedIndex(), Set.of());
             staged.ended(sequence);
             staged.applied(sequence); // delete staged chunks of groups that a snapshot already includes
         }
+    }
+
+    public TableChanges changes() {
+        return changes;
     }
 
     OnDemandDatabase file() {
@@ -237,7 +246,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                     barrier,
                     timer,
                     sessions,
-                    environment.hasDatabaseSettings());
+                    environment.hasDatabaseSettings(),
+                    changes);
         } finally {
             release();
         }
@@ -535,6 +545,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
             ended.scheduler().retire(); // wakes the clients that wait for replication
         }
         sessions.close();
+        changes.close();
         if (ended != null) {
             ended.readers().close();
             file.awaitPersisted();

@@ -82,6 +82,8 @@ public final class LeaderTransaction implements StatementExecutor {
     /** Opens the transaction's savepoint. */
     void begin() throws SQLException {
         writer.savepoint();
+        writer.context()
+                .setDataVersion(transcript.ownCommits().dataVersion(group.base().sequence()));
         recorder = group.newRecorder(transcript.seed());
         dropGuard = transcript.guardsDrops() && group.enforcesForeignKeys() ? new DropGuard(writer) : null;
         foreignKeys.reset();
@@ -339,6 +341,11 @@ public final class LeaderTransaction implements StatementExecutor {
 
     private SqlResult change(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
             throws SQLException, SqlFailure {
+        if ((traits.writesVirtualTable() || traits.createsVirtualTable())
+                && writer.extensions().hasLibraries()) {
+            // An extension's table may ignore savepoints, and would then commit the rows of a rolled-back transaction.
+            group.makeExclusive();
+        }
         if (traits.defersConstraints()) {
             group.makeExclusive(); // a violated deferred constraint would fail the whole group
         }

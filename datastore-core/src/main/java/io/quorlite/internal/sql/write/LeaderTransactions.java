@@ -361,6 +361,7 @@ public final class LeaderTransactions {
         if (commits) {
             transaction.flush();
             scheduler.openGroup().finish();
+            scheduled.commitsIn(scheduler.openGroup());
         } else {
             scheduler.openGroup().abandon();
         }

@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.command.SqlStatement.SessionState;
+import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
 import java.util.concurrent.locks.Condition;
@@ -95,6 +96,7 @@ public final class ScheduledTransaction {
     private boolean hasRun; // whether the transaction has ever been in a commit group
     private boolean finished;
     private boolean hasChanges;
+    private @Nullable OpenCommitGroup committingIn;
     private SessionState sessionState;
 
     ScheduledTransaction(TransactionTranscript transcript, Settings settings, Condition wakeUp) {
@@ -117,7 +119,8 @@ public final class ScheduledTransaction {
     }
 
     /** Returns the transaction's state on the write connection, or null if the transaction is outside the commit group. */
-    @Nullable LeaderTransaction execution() {
+    @Nullable
+    LeaderTransaction execution() {
         return execution;
     }
 
@@ -235,6 +238,17 @@ public final class ScheduledTransaction {
         hasChanges = changed;
     }
 
+    void commitsIn(OpenCommitGroup group) {
+        committingIn = group;
+    }
+
+    /** Returns the session's own commits after this transaction has committed. */
+    public OwnCommits ownCommits() {
+        return hasChanges && committingIn != null && committingIn.size() == 1
+                ? transcript.ownCommits().with(committingIn.base().sequence() + 1)
+                : transcript.ownCommits();
+    }
+
     boolean isFinished() {
         return finished;
     }
@@ -280,7 +294,8 @@ public final class ScheduledTransaction {
     }
 
     /** Returns the reason why the transaction was aborted or its commit group failed; null if neither has happened. */
-    @Nullable SqlFailure failure() {
+    @Nullable
+    SqlFailure failure() {
         return failure;
     }
 }

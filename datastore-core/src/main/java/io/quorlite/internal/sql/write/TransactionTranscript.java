@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.write;
 import io.quorlite.internal.command.SqlStatement;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.ResultHash;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
@@ -37,6 +38,7 @@ public final class TransactionTranscript {
     private long bytes;
     private boolean rowids = true;
     private boolean guardDrops;
+    private OwnCommits ownCommits = OwnCommits.NONE;
     private int count;
     private boolean replayable = true;
 
@@ -73,6 +75,14 @@ public final class TransactionTranscript {
     /** Returns the approximate size of all statements so far, with their parameters. */
     long bytes() {
         return bytes;
+    }
+
+    public void setOwnCommits(OwnCommits own) {
+        ownCommits = own;
+    }
+
+    public OwnCommits ownCommits() {
+        return ownCommits;
     }
 
     public long seed() {

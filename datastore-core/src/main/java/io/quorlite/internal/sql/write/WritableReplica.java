@@ -20,18 +20,21 @@ import io.quorlite.internal.sql.statement.FileLimit;
 import io.quorlite.internal.sql.statement.SqlReader;
 import io.quorlite.internal.sql.statement.SqlReaders;
 import io.quorlite.internal.sql.statement.SqlWriter;
+import io.quorlite.internal.sql.statement.TableRoots;
 import io.quorlite.internal.sql.statement.WriterFlags;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.ReadConnection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -64,6 +67,7 @@ public final class WritableReplica implements AutoCloseable {
     private final LegacyFormat legacy;
 
     private boolean checkpointDue;
+    private @Nullable TableRoots tableRoots; // null if the schema has changed
     private LongConsumer sizeListener = bytes -> {};
     private Runnable walTooLarge = () -> {};
     private Runnable abortOldReaders = () -> {};
@@ -195,7 +199,8 @@ public final class WritableReplica implements AutoCloseable {
     }
 
     /** Returns the commit group that this member is building or has proposed, or null if there is none. */
-    @Nullable OpenCommitGroup openGroup() {
+    @Nullable
+    OpenCommitGroup openGroup() {
         return builder.openGroup();
     }
 
@@ -292,7 +297,8 @@ public final class WritableReplica implements AutoCloseable {
      * @throws CorruptDatabaseException if this database differs from the leader's; it is then unchanged
      * @throws ApplyPostponedException if the disk is full or the database is closing
      */
-    @Nullable SqliteError applyCommitted(SqlEntry last, Chunks earlierChunks, long index, long term) {
+    @Nullable
+    SqliteError applyCommitted(SqlEntry last, Chunks earlierChunks, long index, long term) {
         SealedGroup own = builder.proposedAs(last);
         if (own == null) {
             undo();
@@ -304,6 +310,7 @@ public final class WritableReplica implements AutoCloseable {
                     applier.apply(chunk, earlierChunks, own != null, index);
                     if (Objects.requireNonNull(chunk.commit()).changesSchema()) {
                         connections.shared().schemaChanged();
+                        tableRoots = null;
                     }
                 } else {
                     error = applyStatements((CommitGroup) last, own != null, index, term);
@@ -375,6 +382,31 @@ public final class WritableReplica implements AutoCloseable {
     /** Makes all committed changes durable. May be called from any thread. */
     public void persist() throws IOException {
         checkpoints.persist();
+    }
+
+    /**
+     * Returns the tables that the newest commit group has changed, or none if they are unknown. Called on the thread that applies the log, without the write lock.
+     *
+     * @param only the group's only chunk, which has not changed the schema
+     */
+    public Set<String> changedTables(PageChunk only) {
+        try {
+            TableRoots known = tableRoots;
+            if (known == null) {
+                pages.readGate().lock();
+                try {
+                    known = LargeStack.call(() -> new TableRoots(database.writer()));
+                } finally {
+                    pages.readGate().unlock();
+                }
+                tableRoots = known;
+            }
+            return known.affectedBy(pages.changedRoots(only.pages().unsafeArray()));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        } catch (SQLException e) {
+            return Set.of(); // a listener must not stop the database, and its queries report the error
+        }
     }
 
     /** Verifies the next pages, on the thread that applies the log. Returns whether the pass is complete. */

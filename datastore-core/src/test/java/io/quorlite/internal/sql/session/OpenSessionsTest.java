@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.raft.memory.MemoryGroup;
+import io.quorlite.internal.sql.changes.TableChanges;
 import io.quorlite.internal.sql.storage.InMemoryMember;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.replication.Member;
@@ -33,7 +34,8 @@ class OpenSessionsTest {
         try (InMemoryMember member = new InMemoryMember(group, 1, directory.resolve("1.db"));
                 TransactionRunner session = member.session();
                 OpenSessions sessions = new OpenSessions(tasks::add, InMemoryMember::fail);
-                LocalSession client = LocalSession.open(barrier -> session, () -> {}, timer, sessions, () -> true)) {
+                LocalSession client = LocalSession.open(
+                        barrier -> session, () -> {}, timer, sessions, () -> true, new TableChanges(Runnable::run))) {
             sessions.expireIdle(0);
             assertThat(tasks).as("nothing to end").isEmpty();
 

@@ -45,10 +45,13 @@ public final class HranaService {
     }
 
     private final HranaContext context;
+    private final ChangeEvents.Source changes;
     private final Set<HranaSocket> sockets = ConcurrentHashMap.newKeySet();
 
     /** @param leading whether this member is the leader */
-    public HranaService(SessionHost host, HranaObserver observer, BooleanSupplier leading) {
+    public HranaService(
+            SessionHost host, HranaObserver observer, BooleanSupplier leading, ChangeEvents.Source changes) {
+        this.changes = changes;
         this.context = new HranaContext(host, new HranaStreams(host, System::nanoTime), observer, leading);
     }
 
@@ -103,6 +106,9 @@ public final class HranaService {
         if (form != null && exchange.method().equals("POST")) {
             caller.requireAccess(path.group(1));
             HranaExchange.start(context, exchange, form, path.group(1), caller);
+        } else if (endpoint.equals("changes") && exchange.method().equals("GET")) {
+            caller.requireAccess(path.group(1));
+            ChangeEvents.start(exchange, changes, path.group(1), caller);
         } else if (VERSIONS.contains(endpoint) && exchange.method().equals("GET")) {
             caller.requireAccess(path.group(1));
             exchange.finish(UTF_8.encode("{}\n")); // success tells the client that this Hrana version is supported

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.server.internal.flow.ConnectionTimeout;
 import java.io.IOException;
@@ -15,8 +16,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -73,6 +74,15 @@ public final class HttpExchange {
         return authorization.substring(bearer ? BEARER.length() : 0).strip();
     }
 
+    /**
+     * Returns the values of a query parameter.
+     *
+     * @throws IllegalArgumentException if the query is malformed
+     */
+    public List<String> query(String name) {
+        return new QueryStringDecoder(head.uri()).parameters().getOrDefault(name, List.of());
+    }
+
     public CallOrigin origin() {
         return origin;
     }
@@ -81,7 +91,7 @@ public final class HttpExchange {
         return body;
     }
 
-    public Executor eventLoop() {
+    public ScheduledExecutorService eventLoop() {
         return ctx.executor();
     }
 
@@ -129,17 +139,7 @@ public final class HttpExchange {
      * @throws IOException if the client has disconnected or does not read
      */
     public void send(ByteBuffer part) throws IOException {
-        boolean first = !begun;
-        begun = true;
-        CompletableFuture<Boolean> sent = new CompletableFuture<>();
-        onLoop(() -> {
-            if (first) {
-                writer.begin(JSON);
-            }
-            var unused = writer.part(Unpooled.wrappedBuffer(part), false)
-                    .addListener(done -> sent.complete(done.isSuccess()));
-            writer.flush();
-        });
+        CompletableFuture<Boolean> sent = sendAsync(JSON, part);
         try {
             if (!sent.get(HttpHandler.UNREAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IOException("the client has disconnected");
@@ -150,6 +150,22 @@ public final class HttpExchange {
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the client does not read the response", e);
         }
+    }
+
+    /** Sends a part of a successful response. Completes after the socket has taken the part, or with false if the client has disconnected. */
+    public CompletableFuture<Boolean> sendAsync(String contentType, ByteBuffer part) {
+        boolean first = !begun;
+        begun = true;
+        CompletableFuture<Boolean> sent = new CompletableFuture<>();
+        onLoop(() -> {
+            if (first) {
+                writer.begin(contentType);
+            }
+            var unused = writer.part(Unpooled.wrappedBuffer(part), false)
+                    .addListener(done -> sent.complete(done.isSuccess()));
+            writer.flush();
+        });
+        return sent;
     }
 
     /** Sends the last or only part of a successful response, without blocking. */

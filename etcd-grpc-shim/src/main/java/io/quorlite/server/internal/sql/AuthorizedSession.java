@@ -9,6 +9,7 @@ import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.ChangePoll;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import java.nio.charset.StandardCharsets;
 
@@ -84,6 +85,11 @@ public final class AuthorizedSession implements Session {
     @Override
     public Results execute(Request request) throws SessionException {
         authorize();
+        if (ChangePoll.is(request)) { // the wait is not a slow request, and the permission may end during it
+            Results changes = session.execute(request);
+            authorize();
+            return changes;
+        }
         long begunNanos = System.nanoTime();
         try {
             Results results = session.execute(

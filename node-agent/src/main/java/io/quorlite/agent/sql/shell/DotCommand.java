@@ -11,6 +11,9 @@ import java.util.List;
  * @param arguments the argument synopsis that {@code .help} shows
  */
 public record DotCommand(String name, String arguments, String description, Action action) {
+    /** The synopsis of a command whose only argument is the rest of the line. */
+    static final String QUERY = "QUERY";
+
     /** The implementation of a dot command. */
     @FunctionalInterface
     public interface Action {

@@ -75,7 +75,11 @@ final class DotCommands {
         String known = name.equals("exit") || name.equals("q") ? "quit" : name;
         for (DotCommand command : commands) {
             if (command.name().equals(known)) {
-                return command.action().run(words.subList(1, words.size()));
+                return command.action()
+                        .run(
+                                command.arguments().equals(DotCommand.QUERY)
+                                        ? List.of(line.substring(words.get(0).length()))
+                                        : words.subList(1, words.size()));
             }
         }
         String hint = name.equals("separator")

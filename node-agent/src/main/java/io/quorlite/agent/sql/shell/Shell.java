@@ -1,6 +1,12 @@
 package io.quorlite.agent.sql.shell;
 
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.ChangePoll;
+import io.quorlite.jdbc.session.internal.SqlText;
+import io.quorlite.jdbc.session.internal.SqlTokens;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -11,7 +17,10 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +34,7 @@ public final class Shell {
             Pattern.compile("\\s*(quit|exit|help)\\s*;?\\s*", Pattern.CASE_INSENSITIVE);
 
     private static final int READ_DEPTH_MAX = 25;
+    private static final long WATCH_POLL_MILLIS = 500;
 
     private final Database database;
     private final StatementRunner runner;
@@ -56,7 +66,12 @@ public final class Shell {
                                 "[TABLE...]",
                                 "prints the database or some tables as an SQL script",
                                 this::dump),
-                        new DotCommand("read", "FILE", "runs the statements and commands in a file", this::read)));
+                        new DotCommand("read", "FILE", "runs the statements and commands in a file", this::read),
+                        new DotCommand(
+                                "watch",
+                                DotCommand.QUERY,
+                                "runs a query after each change of its tables, until Ctrl-C",
+                                this::watch)));
         this.outputClosed = outputClosed;
         this.out = out;
         this.completer = new SqlCompleter(new Catalog(database.connection()), commands.names());
@@ -120,6 +135,38 @@ public final class Shell {
         return "";
     }
 
+    private String watch(List<String> arguments) throws SQLException, IOException {
+        List<SqlText> texts = SqlText.split(arguments.get(0));
+        if (texts.size() != 1 || !texts.get(0).onlyReads()) {
+            throw new AgentException(ExitCode.USAGE, ".watch takes one query that does not write");
+        }
+        if (!database.connection().isWrapperFor(Session.class)) {
+            throw new AgentException(
+                    ExitCode.USAGE, ".watch needs an SQL database; to follow keys: node-agent kv watch");
+        }
+        Session session = database.connection().unwrap(Session.class);
+        ShellStatement query = new ShellStatement(texts.get(0), 0);
+        Set<String> names = new HashSet<>();
+        for (SqlTokens tokens = new SqlTokens(query.text()); tokens.next(); ) {
+            names.add(tokens.name());
+        }
+        // The result of a pragma can depend on tables that it does not name.
+        Set<String> tables =
+                query.text().toLowerCase(Locale.ROOT).matches("(?s).*(pragma|dbstat).*") ? Set.of() : names;
+        for (boolean first = true; !cancelled && !outputClosed.getAsBoolean(); first = false) {
+            try {
+                if (new ChangePoll(tables, first ? 0 : WATCH_POLL_MILLIS).send(session) != null || first) {
+                    runner.run(query, commands.settings(), false);
+                }
+            } catch (SessionException e) {
+                if (first || !e.is(Condition.CONFLICT)) {
+                    throw new SQLException(e.getMessage(), e.sqlState(), e);
+                }
+            }
+        }
+        return "";
+    }
+
     private String read(List<String> arguments) throws IOException {
         if (arguments.size() != 1) {
             throw new AgentException(ExitCode.USAGE, "Usage: .read FILE");
@@ -154,7 +201,8 @@ public final class Shell {
          * @param unfinished whether the input continues an incomplete SQL statement
          * @return one or more lines, or null at the end of input
          */
-        @Nullable String read(boolean unfinished) throws IOException;
+        @Nullable
+        String read(boolean unfinished) throws IOException;
 
         /** Returns the terminal width in columns, or 0 if it is unknown. */
         int width();

@@ -68,6 +68,7 @@ public record NodeSettings(
         long quotaBytes,
         long sqlQuotaBytes,
         Duration sqlStatementTimeout,
+        List<Path> sqlExtensions,
         int requestBytesMax,
         int operationsMax,
         long snapshotEntries,
@@ -164,6 +165,7 @@ public record NodeSettings(
                 quota(config),
                 sqlQuota(config),
                 sqlStatementTimeout(config),
+                sqlExtensions(config),
                 requestBytesMax(config, requestLimitMax),
                 operationsMax(config),
                 config.number(SettingKey.SNAPSHOT_ENTRIES, 10),
@@ -283,6 +285,15 @@ public record NodeSettings(
         return config.text(SettingKey.SQL_QUOTA).strip().equals("0") ? 0 : config.size(SettingKey.SQL_QUOTA);
     }
 
+    private static List<Path> sqlExtensions(Configuration config) {
+        List<Path> files =
+                config.texts(SettingKey.SQL_EXTENSIONS).stream().map(Path::of).toList();
+        if (!files.stream().allMatch(Path::isAbsolute)) {
+            throw config.invalid(SettingKey.SQL_EXTENSIONS, "needs absolute paths, not " + files);
+        }
+        return files;
+    }
+
     private static Duration sqlStatementTimeout(Configuration config) {
         Duration timeout = config.duration(SettingKey.SQL_STATEMENT_TIMEOUT);
         if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(Duration.ofDays(365)) > 0) {
@@ -400,8 +411,9 @@ public record NodeSettings(
         for (NamedPeer peer : peers) {
             members.add(new Member(0, peer.name(), peer.address(), false));
         }
-        return DatastoreConfig.builder(dataDirectory)
-                .name(name)
+        DatastoreConfig.Builder config = DatastoreConfig.builder(dataDirectory);
+        sqlExtensions.forEach(config::sqlExtension);
+        return config.name(name)
                 .clusterToken(clusterToken)
                 .peers(members)
                 .peerListen(listenPeer)

@@ -69,6 +69,7 @@ public record NodeStatus(
      * @param impairments the partial failures that the node observes; null if there are none, or if the node runs a release
      *     before 0.4
      * @param limitsReached the labels of the client limits that were reached recently; null if there are none
+     * @param sqlExtensions the node's SQLite extensions, functions and collations; null if there are none
      */
     public record Resources(
             @Nullable Disk disk,
@@ -77,7 +78,8 @@ public record NodeStatus(
             @Nullable IndexMemory indexMemory,
             @Nullable Fsyncs fsyncs,
             @Nullable List<Impaired> impairments,
-            @Nullable List<String> limitsReached)
+            @Nullable List<String> limitsReached,
+            @Nullable List<String> sqlExtensions)
             implements Inlined {}
 
     public String clusterId() {

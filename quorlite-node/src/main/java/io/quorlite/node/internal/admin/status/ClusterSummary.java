@@ -68,7 +68,8 @@ final class ClusterSummary {
          * Returns the error message for a certificate that is not valid yet because the issuing clock was ahead, or
          * null if its validity has begun.
          */
-        @Nullable String notYetValidMessage(Instant now) {
+        @Nullable
+        String notYetValidMessage(Instant now) {
             return now.isBefore(begin)
                     ? "clients cannot connect until " + begin + ", in "
                             + DurationText.format(Duration.between(now, begin))
@@ -157,13 +158,17 @@ final class ClusterSummary {
                 SqlQuotaUsage.withWarnings(
                         BackupWarnings.withWarnings(
                                 DiskSpaceWarnings.withWarnings(
-                                        HeapWarnings.withWarnings(
-                                                warnings(
-                                                        quorum,
-                                                        members,
-                                                        local.addresses().admin() != null,
-                                                        caValidity.end(),
-                                                        now),
+                                        ExtensionWarnings.withWarnings(
+                                                HeapWarnings.withWarnings(
+                                                        warnings(
+                                                                quorum,
+                                                                members,
+                                                                local.addresses()
+                                                                                .admin()
+                                                                        != null,
+                                                                caValidity.end(),
+                                                                now),
+                                                        statuses),
                                                 statuses),
                                         responses.values()),
                                 backup),

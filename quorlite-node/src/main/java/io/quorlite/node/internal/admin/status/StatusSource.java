@@ -126,6 +126,7 @@ public final class StatusSource implements AutoCloseable {
         Instant certificateEnd = node.certificateEnd().get();
         List<NodeStatus.Impaired> impairments =
                 node.store().impairments().stream().map(NodeStatus.Impaired::of).toList();
+        List<String> extensions = node.store().databases().extensions();
         List<String> limits =
                 reached.recent().stream().map(ReachedLimits.Limit::label).toList();
         return new NodeStatus(
@@ -161,7 +162,8 @@ public final class StatusSource implements AutoCloseable {
                         node.store().indexMemory(),
                         fsyncs.get(),
                         impairments.isEmpty() ? null : impairments,
-                        limits.isEmpty() ? null : limits));
+                        limits.isEmpty() ? null : limits,
+                        extensions.isEmpty() ? null : extensions));
     }
 
     /** Sets the source of the warnings about the node's launcher. */

@@ -85,6 +85,8 @@ public enum SettingKey {
             "--sql-statement-timeout DURATION",
             "10m",
             "the time after which a statement of an SQL write transaction is cancelled"),
+    SQL_EXTENSIONS(
+            "storage.sqlExtensions", "", "", "the absolute paths of native SQLite extensions, separated by commas"),
     MAX_REQUEST_BYTES(
             "requests.maxBytes",
             "--max-request-bytes SIZE",
@@ -335,6 +337,7 @@ public enum SettingKey {
                     ROLE,
                     BACKUP_SCHEDULE,
                     AUTH_TOKEN,
+                    SQL_EXTENSIONS,
                     LOG_LEVEL,
                     LOG_FORMAT,
                     TRACING_ENDPOINT,

@@ -76,7 +76,7 @@ class ClusterSummaryTest {
                 end,
                 new NodeStatus.Addresses(List.of(), "", adminAddress),
                 id == leaderId ? progress : List.of(),
-                new NodeStatus.Resources(disk, null, sqlRoom, index, null, impairments, limits));
+                new NodeStatus.Resources(disk, null, sqlRoom, index, null, impairments, limits, null));
     }
 
     /** Returns the codes and texts of the warnings about three voters with these heaps, of which n3 is an arbiter. */
