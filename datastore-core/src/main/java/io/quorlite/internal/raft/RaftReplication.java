@@ -486,14 +486,12 @@ public final class RaftReplication implements Replication {
     };
 
     /** Returns the running member, for white-box tests. */
-    @Nullable
-    RaftMember member() {
+    @Nullable RaftMember member() {
         return member;
     }
 
     /** Returns the transport, or null if the member is not running or has no peer networking. */
-    @Nullable
-    PeerTransport transport() {
+    @Nullable PeerTransport transport() {
         RaftMember running = member;
         return running == null ? null : running.transport();
     }

@@ -2,6 +2,7 @@ package io.quorlite.etcd.internal;
 
 import io.grpc.BindableService;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreException;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.auth.CallerTokens;
 import io.quorlite.etcd.internal.auth.HranaAuthenticator;
@@ -44,6 +45,11 @@ final class SqlServices {
         public boolean isCurrent(String database) {
             return store.recentReplication().leaderId() != 0
                     && !store.databases().isSuspended(database);
+        }
+
+        @Override
+        public boolean isMissingDatabase(Throwable failure) {
+            return failure instanceof DatastoreException known && known.kind() == DatastoreException.Kind.KEY_NOT_FOUND;
         }
     }
 

@@ -20,8 +20,7 @@ public final class ApplicationExtensions implements SqlExtensions {
     /** The application's implementation of a function. */
     @FunctionalInterface
     public interface Body {
-        @Nullable
-        Object call(List<@Nullable Object> arguments) throws Exception;
+        @Nullable Object call(List<@Nullable Object> arguments) throws Exception;
     }
 
     /**

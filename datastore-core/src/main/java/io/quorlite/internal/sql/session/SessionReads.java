@@ -184,8 +184,7 @@ final class SessionReads {
      * Runs a query in auto-commit mode, if possible while the read barrier is in flight. Returns null if the statement
      * is not a query.
      */
-    @Nullable
-    List<SqlResult> queryAutoCommit(
+    @Nullable List<SqlResult> queryAutoCommit(
             TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets, boolean readOnly)
             throws SqlFailure {
         if (parameterSets.size() != 1) { // await the barrier first: a recorded batch cannot be rerun if stale

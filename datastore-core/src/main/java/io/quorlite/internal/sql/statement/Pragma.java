@@ -225,8 +225,7 @@ record Pragma(String name, @Nullable String argument) {
      * returns the assigned number, because the actual value may differ between the read and write connections, which
      * would make a transaction that writes later fail with a conflict.
      */
-    @Nullable
-    String resultQuery() {
+    @Nullable String resultQuery() {
         if (name.equals("journal_mode") || name.equals("locking_mode")) {
             return "PRAGMA " + name;
         }
@@ -245,8 +244,7 @@ record Pragma(String name, @Nullable String argument) {
     }
 
     /** Returns the argument as a boolean, or null if the argument is not a boolean. */
-    @Nullable
-    Boolean flag() {
+    @Nullable Boolean flag() {
         return switch (String.valueOf(argument).toLowerCase(Locale.ROOT)) {
             case "1", "on", "true", "yes" -> true;
             case "0", "off", "false", "no" -> false;

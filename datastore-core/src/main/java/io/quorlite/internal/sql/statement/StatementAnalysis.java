@@ -278,8 +278,7 @@ final class StatementAnalysis {
     }
 
     /** Returns the savepoint name, or null if this is not a savepoint statement. */
-    @Nullable
-    String savepoint() {
+    @Nullable String savepoint() {
         return savepoint;
     }
 

@@ -34,8 +34,7 @@ final class StagedChunks {
         final long firstIndex;
         final long term;
 
-        @Nullable
-        PositionalFile content; // the file of the group's chunks; null if the disk was full
+        @Nullable PositionalFile content; // the file of the group's chunks; null if the disk was full
 
         long length;
         int count;

@@ -119,8 +119,7 @@ public final class ScheduledTransaction {
     }
 
     /** Returns the transaction's state on the write connection, or null if the transaction is outside the commit group. */
-    @Nullable
-    LeaderTransaction execution() {
+    @Nullable LeaderTransaction execution() {
         return execution;
     }
 
@@ -294,8 +293,7 @@ public final class ScheduledTransaction {
     }
 
     /** Returns the reason why the transaction was aborted or its commit group failed; null if neither has happened. */
-    @Nullable
-    SqlFailure failure() {
+    @Nullable SqlFailure failure() {
         return failure;
     }
 }

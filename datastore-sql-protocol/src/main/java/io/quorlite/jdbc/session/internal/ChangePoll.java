@@ -60,8 +60,7 @@ public record ChangePoll(Set<String> tables, long waitMillis) {
 
     /** Decodes a request for which {@link #is} holds. */
     public static ChangePoll of(Request request) throws SessionException {
-        @Nullable
-        Object[] values =
+        @Nullable Object[] values =
                 request.parameters().size() == 1 ? request.parameters().get(0) : new Object[0];
         if (values.length == 2
                 && values[0] instanceof String names

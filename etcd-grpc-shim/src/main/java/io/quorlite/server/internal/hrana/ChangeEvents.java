@@ -3,7 +3,6 @@ package io.quorlite.server.internal.hrana;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonArray;
-import io.quorlite.datastore.DatastoreException;
 import io.quorlite.jdbc.session.ChangeNotification;
 import io.quorlite.server.internal.http.HttpExchange;
 import java.util.Set;
@@ -30,6 +29,9 @@ public final class ChangeEvents {
 
         /** Returns whether this member has a leader, and applies the database's commits. */
         boolean isCurrent(String database);
+
+        /** Returns whether a subscription failed because its database does not exist. */
+        boolean isMissingDatabase(Throwable failure);
     }
 
     private final HttpExchange exchange;
@@ -102,11 +104,11 @@ public final class ChangeEvents {
     }
 
     private void end(Throwable failure) {
-        boolean missing =
-                failure instanceof DatastoreException known && known.kind() == DatastoreException.Kind.KEY_NOT_FOUND;
         HranaException reason = failure instanceof HranaException own
                 ? own
-                : new HranaException(missing ? "NOT_FOUND" : "UNAVAILABLE", String.valueOf(failure.getMessage()));
+                : new HranaException(
+                        source.isMissingDatabase(failure) ? "NOT_FOUND" : "UNAVAILABLE",
+                        String.valueOf(failure.getMessage()));
         if (exchange.hasBegun()) {
             exchange.finish(UTF_8.encode("event: error\ndata: " + reason.json() + "\n\n"));
         } else {

@@ -67,8 +67,7 @@ final class BackupCreateCommand extends AgentCommand {
             names = "--passphrase-file",
             paramLabel = "FILE",
             description = "Encrypt the backup with the passphrase in the first line of this file.")
-    @Nullable
-    Path passphraseFile;
+    @Nullable Path passphraseFile;
 
     @Option(
             names = "--without",

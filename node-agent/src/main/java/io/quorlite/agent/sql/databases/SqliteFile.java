@@ -242,8 +242,7 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     /** Runs a query and returns the first column of the first row, or null if there is no row. */
-    @Nullable
-    String text(String sql) throws SQLException {
+    @Nullable String text(String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             return row.next() ? row.getString(1) : null;

@@ -126,8 +126,7 @@ final class EmbeddedReplicas implements ReplicaPeers {
     }
 
     /** Blocks, without a time limit. Returns the leader's join token, or null if this replica founds the cluster. */
-    @Nullable
-    JoinToken awaitToken(ReplicaBootstrap.Founder founder) throws IOException, InterruptedException {
+    @Nullable JoinToken awaitToken(ReplicaBootstrap.Founder founder) throws IOException, InterruptedException {
         try (AdminServer server = new AdminServer(joins(request -> JoinResponse.empty(replicas.count())))) {
             listen(server);
             String token = new ReplicaBootstrap(replicas, this, founder).await().token();

@@ -68,8 +68,7 @@ final class ClusterSummary {
          * Returns the error message for a certificate that is not valid yet because the issuing clock was ahead, or
          * null if its validity has begun.
          */
-        @Nullable
-        String notYetValidMessage(Instant now) {
+        @Nullable String notYetValidMessage(Instant now) {
             return now.isBefore(begin)
                     ? "clients cannot connect until " + begin + ", in "
                             + DurationText.format(Duration.between(now, begin))

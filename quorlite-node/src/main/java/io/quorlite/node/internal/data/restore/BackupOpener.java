@@ -4,6 +4,7 @@ import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.node.internal.data.backup.BackupInputs;
+import io.quorlite.node.internal.data.backup.DownloadedBackup;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
 import io.quorlite.node.internal.data.backup.format.NotEncryptedException;
 import io.quorlite.node.internal.data.backup.format.PassphraseRequiredException;

@@ -1,4 +1,4 @@
-package io.quorlite.node.internal.data.restore;
+package io.quorlite.node.internal.data.backup;
 
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
