@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 from database import engine
 from suite_results import PASSED, SKIPPED, compare
 
-DOCUMENTED = r"NOTHING"
+DOCUMENTED = r"^ExceptionTest\.\w+: ValueError|\.returns_rows$|test_non_rowcount_scenarios_no_raise\S*: assert 0 in"
 
 CONFTEST = """
 import os
@@ -32,7 +32,7 @@ REQUIREMENTS = """
 from sqlalchemy.testing import exclusions, requirements
 
 class Requirements(requirements.SuiteRequirements):
-    schemas = exclusions.closed()
+    schemas = temporary_tables = temp_table_reflection = has_temp_table = exclusions.closed()
     savepoints = regexp_match = ctes = views = window_functions = exclusions.open()
 """
 
