@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class MemberCloser {
+    private static final Duration CALLBACK_MAX = Duration.ofSeconds(2);
+
     private final String name;
     private final Runnable work;
     private final Runnable onClosed;
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final CountDownLatch notified = new CountDownLatch(1);
     private @Nullable Thread thread; // guarded by this
 
     /**
@@ -41,10 +44,13 @@ final class MemberCloser {
         if (ensureStarted() == Thread.currentThread()) {
             return true; // reentrant call from the completion callback
         }
-        if (!awaitEnd(longest)) {
+        if (!await(ended, longest)) {
             return false;
         }
         onClosed.run();
+        // The closing thread may still be completing dependent futures. The wait is short, because a callback may need
+        // a lock of the caller.
+        var unused = await(notified, CALLBACK_MAX);
         return true;
     }
 
@@ -53,13 +59,13 @@ final class MemberCloser {
         var unused = ensureStarted();
     }
 
-    private boolean awaitEnd(Duration longest) {
+    private static boolean await(CountDownLatch latch, Duration longest) {
         boolean interrupted = false;
         try {
             long end = System.nanoTime() + longest.toNanos();
             while (true) {
                 try {
-                    return ended.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    return latch.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
@@ -84,6 +90,7 @@ final class MemberCloser {
         } finally {
             ended.countDown();
             onClosed.run();
+            notified.countDown();
         }
     }
 }
