@@ -42,7 +42,7 @@ public final class SelfSignedCertificate {
      * @param hosts the DNS names and IP addresses that the certificate is valid for; at least one
      */
     public static Credentials create(List<String> hosts, Instant now, Duration lifetime) throws CertificateException {
-        return create(LeafCertificates.newKeys(), hosts, now, lifetime);
+        return create(LeafCertificates.newKeys(), hosts, now, lifetime, false);
     }
 
     /** Returns an identity whose key is derived from {@code secret}, and which trusts only that key. */
@@ -55,7 +55,11 @@ public final class SelfSignedCertificate {
             ECPrivateKey key =
                     (ECPrivateKey) KeyFactory.getInstance("EC").generatePrivate(new ECPrivateKeySpec(scalar, curve));
             List<X509Certificate> chain = create(
-                            new KeyPair(EcPoints.publicKey(key), key), List.of(host), Instant.now(), ClusterCa.LIFETIME)
+                            new KeyPair(EcPoints.publicKey(key), key),
+                            List.of(host),
+                            Instant.now(),
+                            ClusterCa.LIFETIME,
+                            true)
                     .chain();
             return new TlsIdentity(
                     (X509ExtendedKeyManager) TlsContexts.presenting(key, chain),
@@ -65,7 +69,8 @@ public final class SelfSignedCertificate {
         }
     }
 
-    private static Credentials create(KeyPair keys, List<String> hosts, Instant now, Duration lifetime)
+    /** @param ca whether the certificate can be the trust anchor for other certificates with the same key */
+    private static Credentials create(KeyPair keys, List<String> hosts, Instant now, Duration lifetime, boolean ca)
             throws CertificateException {
         X500Name name = new X500Name("O=etcd");
         GeneralName[] alternatives = hosts.stream()
@@ -81,8 +86,11 @@ public final class SelfSignedCertificate {
                             Date.from(now.plus(lifetime)),
                             name,
                             keys.getPublic())
-                    .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
-                    .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                    .addExtension(Extension.basicConstraints, true, new BasicConstraints(ca))
+                    .addExtension(
+                            Extension.keyUsage,
+                            true,
+                            new KeyUsage(KeyUsage.digitalSignature | (ca ? KeyUsage.keyCertSign : 0)))
                     .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
                     .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(alternatives));
             return new Credentials(keys.getPrivate(), List.of(ClusterCa.sign(builder, keys.getPrivate())));
