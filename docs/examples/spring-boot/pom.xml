@@ -18,6 +18,10 @@
     <repository><id>quorlite</id><url>${quorlite.repository}</url></repository>
   </repositories>
 
+  <properties>
+    <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version> <!-- the version of Spring Boot 3.5 is too old -->
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-spring-boot-starter</artifactId><version>${quorlite.version}</version></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId></dependency>

@@ -208,7 +208,7 @@ class SpringBootIT {
                         .all())
                 .contains("revision");
         assertThat(quorlite(1, "top")).contains("shop");
-        quorlite(1, "backup", "create", folder.resolve("manual").toString());
+        quorlite(1, "backup", "create", "-f", folder.resolve("manual").toString());
         quorlite(1, "sql", "shop", "-c", "DELETE FROM sale");
         quorlite(1, "restore", folder.resolve("manual").toString(), "--yes");
         awaitCompleteCluster();

@@ -139,7 +139,7 @@ class VectorSearchIT {
             assertNearest(leader);
 
             String backup = cluster.folder().resolve("backup").toString();
-            follower.ok("backup", "create", backup);
+            follower.ok("backup", "create", "-f", backup);
             follower.ok("sql", "shop", "-c", "DELETE FROM item; VACUUM");
             follower.ok("restore", backup, "--yes");
             assertNearest(leader);
