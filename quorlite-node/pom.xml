@@ -63,6 +63,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+        <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
       </plugin>
     </plugins>
   </build>
