@@ -170,7 +170,12 @@ class EmbeddedNodeTest {
 
     @Test
     void servesAndWarnsWithoutTheSdkForItsS3Target() throws Exception {
-        start("a", "init", "backup.continuous.target=s3://bucket/shop", "backup.s3.endpoint=http://" + address());
+        start(
+                "a",
+                "init",
+                "backup.continuous.target=s3://bucket/shop",
+                "backup.continuous.bootstrap=empty",
+                "backup.s3.endpoint=http://" + address());
 
         Waiting.until(
                 "the warning",
