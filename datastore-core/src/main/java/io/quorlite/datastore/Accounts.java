@@ -8,6 +8,7 @@ import io.quorlite.auth.Permission;
 import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
@@ -52,7 +53,8 @@ public final class Accounts {
      * {@code root} role when it commits. Fails if the cluster version is below 0.2.
      */
     public CompletableFuture<Void> change(AuthChange change) {
-        return callbacks.after(ExceptionMapper.translated(version.reaches(0, 2)
+        return callbacks.after(ExceptionMapper.translated(Feature.USERS_AND_ROLES
+                .check(version)
                 .thenCompose(reached -> reached
                         ? changes.submit(() -> attempt(change))
                         : CompletableFuture.failedFuture(notFinalized()))));

@@ -8,6 +8,7 @@ import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.state.AuthTokens;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.members.ClusterVersion;
 import java.util.Optional;
@@ -63,7 +64,7 @@ public final class Logins {
      *     changed since
      */
     public CompletableFuture<String> begin(String user, long revision) {
-        boolean understood = areNeeded() || version.isAtLeast(0, 2);
+        boolean understood = areNeeded() || Feature.USERS_AND_ROLES.isEnabled(version);
         return callbacks.after(ExceptionMapper.translated(
                 understood
                         ? propose(user, revision)

@@ -6,6 +6,7 @@ import io.quorlite.auth.Rights;
 import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.watch.CallerWatches;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.node.MemberNode;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
@@ -86,8 +87,8 @@ public final class StoreClient {
      * get a compaction error. Needs the root role and cluster version 0.4.
      */
     public CompletableFuture<Long> raiseRevision(long revision) {
-        return callbacks.after(ExceptionMapper.translated(node.version()
-                .reaches(0, 4)
+        return callbacks.after(ExceptionMapper.translated(Feature.RAISED_REVISIONS
+                .check(node.version())
                 .thenCompose(supported -> supported
                         ? node.writes().raiseRevision(revision, caller)
                         : CompletableFuture.failedFuture(new DatastoreException(

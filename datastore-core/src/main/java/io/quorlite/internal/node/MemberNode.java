@@ -32,6 +32,7 @@ import io.quorlite.internal.kv.watch.WatchProgress;
 import io.quorlite.internal.kv.write.AutoCompaction;
 import io.quorlite.internal.kv.write.WritePath;
 import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.membership.StoredVersion;
 import io.quorlite.internal.membership.VersionKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
@@ -345,7 +346,7 @@ public final class MemberNode implements AutoCloseable {
         }
         // A member starts with a corrupt database only if its data directory has format 2, which implies a cluster
         // version of at least 0.2.
-        return corrupt ? new Release(0, 2) : Release.FIRST;
+        return corrupt ? Feature.SELF_REPAIR.since() : Release.FIRST;
     }
 
     private void resetIntegrity() {

@@ -10,6 +10,7 @@ import io.quorlite.internal.kv.proposal.LogParts;
 import io.quorlite.internal.kv.proposal.SystemCalls;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.sql.function.ApplicationExtensions;
 import io.quorlite.internal.sql.function.ExtensionLibrary;
 import io.quorlite.internal.sql.replication.CommitGroupProposer;
@@ -82,8 +83,8 @@ public record SqlParts(
                         threads.sql(),
                         failure::stop,
                         health.applySpace(),
-                        () -> version.isAtLeast(0, 3),
-                        () -> version.isAtLeast(0, 4),
+                        () -> Feature.PAGE_REPLICATION.isEnabled(version),
+                        () -> Feature.DATABASE_SETTINGS.isEnabled(version),
                         extensions));
         all.quota().set(config.sqlQuotaBytes());
         SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());

@@ -15,6 +15,7 @@ import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.read.ReadPath;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.file.StoreFile;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.membership.RestorePreflight;
 import io.quorlite.internal.statemachine.Staging;
 import io.quorlite.internal.storage.directory.RestoreRevision;
@@ -122,9 +123,9 @@ public final class RestoreCalls {
         }
     }
 
-    private boolean isAtLeastVersion02() {
+    private boolean has(Feature feature) {
         try {
-            return version.reaches(0, 2).join();
+            return feature.check(version).join();
         } catch (CompletionException e) {
             throw ExceptionMapper.of(e);
         }
@@ -135,7 +136,7 @@ public final class RestoreCalls {
         String sha256 = verified.sha256();
         BackupFacts backup = BackupFiles.facts(file);
         require(plan(backup, options.bumpRevision()), options);
-        if (!verified.backup().databases().isEmpty() && !isAtLeastVersion02()) {
+        if (!verified.backup().databases().isEmpty() && !has(Feature.SQL_DATABASES)) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
                     "the backup contains SQL databases, which cluster version " + version.current()
@@ -206,7 +207,7 @@ public final class RestoreCalls {
         if (!plan.sameCluster() && !options.otherCluster()) {
             throw new DatastoreException(Kind.MEMBERSHIP, "the backup is from another cluster; nothing was changed");
         }
-        if (!plan.silent().isEmpty() && !isAtLeastVersion02()) {
+        if (!plan.silent().isEmpty() && !has(Feature.ONLINE_RESTORE)) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
                     "no response from " + String.join(", ", plan.silent()) + ", which may still run version "
@@ -220,7 +221,7 @@ public final class RestoreCalls {
                     "no response from " + String.join(", ", plan.silent())
                             + ", which may be down or run a version that does not support restores; nothing was changed");
         }
-        if (!options.beforeFinalize() && !isAtLeastVersion02()) {
+        if (!options.beforeFinalize() && !has(Feature.ONLINE_RESTORE)) {
             throw new DatastoreException(
                     Kind.MEMBERSHIP,
                     "a restore would prevent a downgrade to version " + version.current()

@@ -4,6 +4,7 @@ import io.quorlite.internal.integrity.HashComparison;
 import io.quorlite.internal.integrity.HashTrail;
 import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.integrity.Hashes;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.Alarms;
@@ -63,7 +64,7 @@ public final class HashCheck {
      * every {@link #TICK_MILLIS}. Does nothing below cluster version 0.2, because members of release 0.1 lack the RPC.
      */
     public void tick() {
-        if (!version.isAtLeast(0, 2)) {
+        if (!Feature.HASH_CHECKS.isEnabled(version)) {
             return;
         }
         if (replication.status().isLeader()) {

@@ -9,6 +9,7 @@ import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.storage.directory.DivergedMarker;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.Loggers;
@@ -66,7 +67,7 @@ public final class Integrity implements AutoCloseable {
                 snapshots,
                 applied,
                 replication,
-                () -> version.isAtLeast(0, 2) && replication.canFetchDatabase(),
+                () -> Feature.SELF_REPAIR.isEnabled(version) && replication.canFetchDatabase(),
                 this::reportHashesToLeader,
                 service,
                 failure::stop);

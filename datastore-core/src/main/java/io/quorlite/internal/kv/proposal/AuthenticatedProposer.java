@@ -4,6 +4,7 @@ import io.quorlite.auth.AuthException;
 import io.quorlite.auth.AuthState;
 import io.quorlite.auth.Caller;
 import io.quorlite.internal.command.Command;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.members.ClusterVersion;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,8 @@ public final class AuthenticatedProposer {
     }
 
     public CompletableFuture<Outcome> propose(Caller caller, Command command) {
-        boolean needsIdentity = auth.get().isEnabled() || (caller instanceof Caller.User && version.isAtLeast(0, 2));
+        boolean needsIdentity =
+                auth.get().isEnabled() || (caller instanceof Caller.User && Feature.USERS_AND_ROLES.isEnabled(version));
         if (needsIdentity && caller instanceof Caller.Nobody) {
             return CompletableFuture.failedFuture(new AuthException(
                     AuthException.Kind.USER_NAME_EMPTY,

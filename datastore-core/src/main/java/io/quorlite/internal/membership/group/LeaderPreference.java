@@ -3,6 +3,7 @@ package io.quorlite.internal.membership.group;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
@@ -103,7 +104,8 @@ public final class LeaderPreference {
     }
 
     private CompletableFuture<Void> requireVersion(String feature) {
-        return ExceptionMapper.translated(version.reaches(0, 4)
+        return ExceptionMapper.translated(Feature.LEADER_PLACEMENT
+                .check(version)
                 .thenCompose(reached -> reached
                         ? CompletableFuture.<Void>completedFuture(null)
                         : failed(

@@ -6,6 +6,7 @@ import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
@@ -121,7 +122,8 @@ public final class DatabaseCatalog {
     }
 
     private CompletableFuture<Void> change(Supplier<CompletableFuture<Boolean>> attempt) {
-        return ExceptionMapper.translated(version.reaches(0, 2)
+        return ExceptionMapper.translated(Feature.SQL_DATABASES
+                .check(version)
                 .thenCompose(
                         reached -> reached ? changes.submit(attempt) : CompletableFuture.failedFuture(notFinalized())));
     }

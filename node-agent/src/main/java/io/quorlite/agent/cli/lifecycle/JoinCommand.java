@@ -1,4 +1,5 @@
 package io.quorlite.agent.cli.lifecycle;
+import io.quorlite.internal.membership.Feature;
 
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -197,7 +198,7 @@ public final class JoinCommand extends AgentCommand {
 
     private void warnIfArbitersAreUnsupported(NodeSetup setup, JoinAdmission grant) {
         if (setup.node().arbiter()
-                && Release.of(grant.version()).orElse(Release.THIS).compareTo(new Release(0, 4)) < 0) {
+                && !Feature.LEADER_PLACEMENT.isIn(Release.of(grant.version()).orElse(Release.THIS))) {
             err().println(hint("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "
                     + setup.name()
                     + " is an ordinary member until you upgrade every node and run: node-agent upgrade finalize"));

@@ -1,4 +1,5 @@
 package io.quorlite.agent.cli.observe;
+import io.quorlite.internal.membership.Feature;
 
 import io.quorlite.agent.admin.operations.CertificateIssuance;
 import io.quorlite.agent.admin.operations.CertificateIssuance.Outcome;
@@ -47,8 +48,7 @@ public final class MonitoringCommand extends GroupCommand {
         private static final String RULES = "quorlite-rules.yml";
         private static final String DASHBOARD = "quorlite-dashboard.json";
 
-        /** The first release whose nodes accept metrics-only certificates. */
-        private static final Release METRICS_ONLY_CERTIFICATES = new Release(0, 3);
+        
 
         @Option(
                 names = "--dir",
@@ -124,7 +124,7 @@ public final class MonitoringCommand extends GroupCommand {
         private static List<String> older(ClusterStatus status) {
             return status.members().stream()
                     .filter(member -> Release.of(String.valueOf(member.version()))
-                            .filter(release -> release.compareTo(METRICS_ONLY_CERTIFICATES) < 0)
+                            .filter(release -> !Feature.METRICS_ONLY_CERTIFICATES.isIn(release))
                             .isPresent())
                     .map(MemberStatus::name)
                     .toList();

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cluster.upgrade;
 
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.DatabaseSummary;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param next the subcommand to run next; empty if there is nothing to do
  */
 public record UpgradeStatus(State state, String text, String next) {
-    /** The first release that replicates SQL databases by pages. */
-    private static final Release PAGE_REPLICATION = new Release(0, 3);
 
     /** The machine-readable upgrade state. */
     public enum State {
@@ -81,9 +80,7 @@ public record UpgradeStatus(State state, String text, String next) {
     /** Returns a notice of what finalization means for the cluster's SQL databases, or nothing if it does not affect them. */
     public static Optional<String> sqlNotice(ClusterStatus status) {
         List<DatabaseSummary> databases = status.databases();
-        if (databases == null
-                || databases.isEmpty()
-                || Readiness.version(status).compareTo(PAGE_REPLICATION) >= 0) {
+        if (databases == null || databases.isEmpty() || Feature.PAGE_REPLICATION.isIn(Readiness.version(status))) {
             return Optional.empty();
         }
         DatabaseSummary largest = Collections.max(databases, Comparator.comparingLong(DatabaseSummary::sizeBytes));

@@ -3,8 +3,8 @@ package io.quorlite.agent.data.migration;
 import io.quorlite.agent.support.progress.ExitHook;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.memory.HeapLimits;
-import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.RevisionRoute;
 import io.quorlite.node.internal.admin.routes.RevisionRoute.Raised;
@@ -138,7 +138,7 @@ public final class CopySteps {
      */
     private static OptionalLong raiseRevisionAbove(AdminClient node, long sourceRevision) {
 
-        if (node.clusterStatus(CALL).clusterRelease().compareTo(new Release(0, 4)) < 0) {
+        if (!Feature.RAISED_REVISIONS.isIn(node.clusterStatus(CALL).clusterRelease())) {
             return OptionalLong.empty();
         }
         Raised wanted = new Raised(sourceRevision + BackupFiles.REVISIONS_SKIPPED);

@@ -1,5 +1,6 @@
 package io.quorlite.agent.node.lifecycle;
 
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.AdminRoutes;
@@ -87,7 +88,7 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
      */
     private void requireArbitersSupported() {
         Release cluster = node.clusterStatus(timeout).clusterRelease();
-        if (cluster.compareTo(new Release(0, 4)) < 0) {
+        if (!Feature.LEADER_PLACEMENT.isIn(cluster)) {
             throw new AgentException(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",

@@ -2,6 +2,7 @@ package io.quorlite.node.internal.runtime;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
@@ -108,7 +109,7 @@ final class Registration implements AutoCloseable {
     private void publishRole(long id, boolean arbiter)
             throws ExecutionException, TimeoutException, InterruptedException {
         awaitsFinalize = arbiter; // set first, so that no change of the cluster version is missed
-        if (arbiter && !store.version().reaches(0, 4).get(CALL_SECONDS, TimeUnit.SECONDS)) {
+        if (arbiter && !Feature.LEADER_PLACEMENT.check(store.version()).get(CALL_SECONDS, TimeUnit.SECONDS)) {
             LOG.warn(
                     "cluster.role is arbiter, but that needs cluster version 0.4, so this node is an ordinary member for now."
                             + " Upgrade every node, then run: node-agent upgrade finalize");

@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.datastore.MemberOrders;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.NodeRecord;
@@ -31,9 +32,6 @@ final class LeaderRoute {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(90);
     private static final long POLL_MILLIS = 50;
 
-    /** The first release whose leader executes all requests of {@link MemberOrders}. */
-    private static final Release ORDERS = new Release(0, 4);
-
     private final LocalNode node;
     private final Supplier<ReplicationStatus> raftStatus;
 
@@ -61,8 +59,9 @@ final class LeaderRoute {
                     return handler.handle(request);
                 },
                 status -> status.isLeader()
-                        || version.isAtLeast(ORDERS.major(), ORDERS.minor())
-                        || version.of(status.leaderId()).orElse(Release.FIRST).compareTo(ORDERS) >= 0);
+                        || Feature.FORWARDED_MEMBERSHIP_REQUESTS.isEnabled(version)
+                        || Feature.FORWARDED_MEMBERSHIP_REQUESTS.isIn(
+                                version.of(status.leaderId()).orElse(Release.FIRST)));
     }
 
     private Routes.Handler route(Routes.Handler handler, Predicate<ReplicationStatus> runsHere) {

@@ -2,6 +2,7 @@ package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.admin.server.AdminCaller.Access;
@@ -67,7 +68,7 @@ public final class QuotaRoutes {
     private QuotaList set(AdminRequest request) throws InterruptedException {
         QuotaRequest wanted = request.body(QuotaRequest.class);
         PrefixQuota none = quota(KeyText.parse(Objects.requireNonNullElse(wanted.prefix, "")), 0, 0, 0);
-        if (!DatastoreWaits.awaitResult(store.version().reaches(0, 4), "reading the cluster version")) {
+        if (!DatastoreWaits.awaitResult(Feature.PREFIX_QUOTAS.check(store.version()), "reading the cluster version")) {
             throw new AgentException(
                     ExitCode.VERSION_SKEW,
                     "NOT_FINALIZED",

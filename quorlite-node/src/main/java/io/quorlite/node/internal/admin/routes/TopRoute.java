@@ -3,7 +3,7 @@ package io.quorlite.node.internal.admin.routes;
 import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.etcd.internal.usage.UsageCounters;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
-import io.quorlite.members.Release;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.node.internal.admin.server.AdminCaller.Access;
@@ -105,7 +105,7 @@ public final class TopRoute {
             boolean current = node.store()
                     .version()
                     .of(member.id())
-                    .filter(release -> release.compareTo(new Release(0, 4)) >= 0)
+                    .filter(Feature.ACTIVITY_REPORTS::isIn)
                     .isPresent();
             return new Report(
                     name, null, current ? "the node is starting" : "the node runs a release before 0.4; upgrade it");

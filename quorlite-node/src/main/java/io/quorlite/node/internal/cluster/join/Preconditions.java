@@ -2,6 +2,7 @@ package io.quorlite.node.internal.cluster.join;
 
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.host.config.DurationText;
@@ -158,7 +159,7 @@ final class Preconditions {
     }
 
     private void requireArbiterAllowed(TokenRecord token) {
-        if (!clusterVersion.isAtLeast(0, 4)) {
+        if (!Feature.LEADER_PLACEMENT.isEnabled(clusterVersion)) {
             throw new AgentException(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",
