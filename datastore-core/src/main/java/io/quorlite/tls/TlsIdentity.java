@@ -1,6 +1,6 @@
 package io.quorlite.tls;
 
-import io.quorlite.jdbc.session.internal.PemFiles;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,9 +25,9 @@ public record TlsIdentity(X509ExtendedKeyManager keyManager, X509ExtendedTrustMa
     public static TlsIdentity fromPem(Path ca, Path certificate, Path key) throws IOException {
         String loading = "the CA file " + ca;
         try {
-            X509ExtendedTrustManager trust = (X509ExtendedTrustManager) PemFiles.trust(ca);
+            X509ExtendedTrustManager trust = (X509ExtendedTrustManager) Pem.trust(ca);
             loading = "the certificate " + certificate + " with the key " + key;
-            return new TlsIdentity((X509ExtendedKeyManager) PemFiles.identity(certificate, key), trust);
+            return new TlsIdentity((X509ExtendedKeyManager) Pem.identity(certificate, key), trust);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException("cannot load " + loading + " (PEM format is required): " + e, e);
         }

@@ -1,7 +1,7 @@
 package io.quorlite.benchmarks.headline;
 
 import io.quorlite.benchmarks.servers.ServerProcess;
-import io.quorlite.jdbc.session.internal.PemFiles;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -106,7 +106,7 @@ final class ControlPlane implements Servers {
 
     private static SSLSocketFactory trusting(Path ca) throws IOException {
         try {
-            return TlsContexts.create(null, PemFiles.trust(ca)).getSocketFactory();
+            return TlsContexts.create(null, Pem.trust(ca)).getSocketFactory();
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot load the CA certificate " + ca, e);
         }

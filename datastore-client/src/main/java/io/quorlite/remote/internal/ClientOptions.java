@@ -2,7 +2,7 @@ package io.quorlite.remote.internal;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.internal.PemFiles;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.File;
 import java.io.IOException;
@@ -137,10 +137,10 @@ record ClientOptions(
         }
         String reading = "cacert";
         try {
-            TrustManager trust = caFile == null ? null : PemFiles.trust(caFile.toPath());
+            TrustManager trust = caFile == null ? null : Pem.trust(caFile.toPath());
             reading = "cert and key";
             KeyManager identity =
-                    certificate == null || key == null ? null : PemFiles.identity(certificate.toPath(), key.toPath());
+                    certificate == null || key == null ? null : Pem.identity(certificate.toPath(), key.toPath());
             return TlsContexts.create(identity, trust);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException | IllegalStateException e) {
             throw invalidOption("cannot load " + reading + " (PEM format is required): " + e.getMessage());

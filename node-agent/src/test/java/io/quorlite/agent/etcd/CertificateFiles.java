@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd;
 
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.testing.TestKeys;
 import java.math.BigInteger;
 import java.nio.file.Files;

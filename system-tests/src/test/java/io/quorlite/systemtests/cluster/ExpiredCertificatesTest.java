@@ -8,7 +8,7 @@ import io.quorlite.faults.cluster.Commands;
 import io.quorlite.faults.cluster.WallClock;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
-import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.ExternalCa;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
-import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.PortProbe;

@@ -8,7 +8,7 @@ import com.google.gson.JsonParser;
 import io.quorlite.faults.Waiting;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
-import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;

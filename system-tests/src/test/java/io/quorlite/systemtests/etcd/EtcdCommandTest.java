@@ -17,7 +17,7 @@ import io.quorlite.faults.Waiting;
 import io.quorlite.internal.support.EventLoops;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
-import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.systemtests.fixture.ExternalCa;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.testing.FreePorts;

@@ -6,7 +6,7 @@ import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
 import io.quorlite.members.Release;
-import io.quorlite.node.internal.cluster.pki.Pem;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.Diagnostics;

@@ -87,8 +87,8 @@ public final class JwtKey {
     private static JwtKey pair(JWSAlgorithm algorithm, byte @Nullable [] privatePem, byte @Nullable [] publicPem)
             throws JOSEException {
         boolean edwards = algorithm.equals(JWSAlgorithm.EdDSA);
-        PemKeys keys =
-                new PemKeys(edwards ? EdDsa.KEY_ALGORITHM : JWSAlgorithm.Family.EC.contains(algorithm) ? "EC" : "RSA");
+        JwtKeyReader keys = new JwtKeyReader(
+                edwards ? EdDsa.KEY_ALGORITHM : JWSAlgorithm.Family.EC.contains(algorithm) ? "EC" : "RSA");
         PrivateKey signing = privatePem == null ? null : keys.privateKey(privatePem);
         PublicKey verifying;
         if (publicPem != null) {

@@ -1,5 +1,6 @@
 package io.quorlite.agent.admin.operations;
 
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.AuthorityStatus;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.CertificatesStatus;
@@ -11,7 +12,6 @@ import io.quorlite.node.internal.cluster.pki.ExternalDirectory;
 import io.quorlite.node.internal.cluster.pki.InheritedClients;
 import io.quorlite.node.internal.cluster.pki.LeafCertificates;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;

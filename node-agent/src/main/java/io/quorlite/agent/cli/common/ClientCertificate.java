@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.jdbc.session.internal.TlsContexts;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.error.AgentException;

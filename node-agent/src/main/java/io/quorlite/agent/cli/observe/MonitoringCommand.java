@@ -1,5 +1,4 @@
 package io.quorlite.agent.cli.observe;
-import io.quorlite.internal.membership.Feature;
 
 import io.quorlite.agent.admin.operations.CertificateIssuance;
 import io.quorlite.agent.admin.operations.CertificateIssuance.Outcome;
@@ -11,7 +10,9 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.observe.monitoring.ExportedFile;
 import io.quorlite.agent.observe.monitoring.ScrapeConfiguration;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
@@ -20,7 +21,6 @@ import io.quorlite.node.internal.cluster.pki.CertificateRole;
 import io.quorlite.node.internal.cluster.pki.EtcdCaller;
 import io.quorlite.node.internal.cluster.pki.ExternalDirectory;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.error.Suggestion;
@@ -47,8 +47,6 @@ public final class MonitoringCommand extends GroupCommand {
         private static final String SCRAPE = "prometheus.yml";
         private static final String RULES = "quorlite-rules.yml";
         private static final String DASHBOARD = "quorlite-dashboard.json";
-
-        
 
         @Option(
                 names = "--dir",

@@ -1,8 +1,8 @@
 package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.admin.api.NodeStatus;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.TextFile;

@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.status.LocalNode;
@@ -8,7 +9,6 @@ import io.quorlite.node.internal.cluster.pki.CertificateRequests;
 import io.quorlite.node.internal.cluster.pki.CertificateRole;
 import io.quorlite.node.internal.cluster.pki.ExternalIssuer;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;

@@ -3,9 +3,9 @@ package io.quorlite.node.internal.cluster.join;
 import static java.util.Objects.requireNonNull;
 
 import io.quorlite.datastore.DatastoreConfig.Invitation;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.KeyEncryptionKey;
 import io.quorlite.node.internal.cluster.pki.NodeSecurity;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.cert.CertificateException;

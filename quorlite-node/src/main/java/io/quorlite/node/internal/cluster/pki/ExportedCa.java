@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.CaRecords.CaRecord;
 import io.quorlite.node.internal.cluster.pki.CaRecords.State;
 import io.quorlite.node.internal.cluster.pki.CaRotation.Phase;

@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.cluster.pki;
 
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.cluster.join.JoinFixture.JoiningNode;
 import io.quorlite.node.internal.cluster.pki.CaRecords;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.node.internal.cluster.pki.Revocations;
 import io.quorlite.node.internal.cluster.pki.TestPki;
 import io.quorlite.node.internal.cluster.token.JoinToken;

@@ -12,6 +12,7 @@ import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.TokenSettings;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;

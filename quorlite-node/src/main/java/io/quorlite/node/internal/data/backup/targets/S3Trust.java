@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.backup.targets;
 
-import io.quorlite.jdbc.session.internal.PemFiles;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -36,7 +36,7 @@ final class S3Trust {
      */
     static TrustManager only(Path caFile) {
         List<X509Certificate> cas = new ArrayList<>();
-        for (PemFiles.Block block : PemFiles.blocks(SecretText.read(caFile), "CERTIFICATE")) {
+        for (Pem.Block block : Pem.blocks(SecretText.read(caFile), "CERTIFICATE")) {
             try {
                 cas.add(block.certificate());
             } catch (CertificateException e) {

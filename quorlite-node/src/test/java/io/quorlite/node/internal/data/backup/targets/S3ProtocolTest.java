@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpHandler;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.Credentials;
-import io.quorlite.node.internal.cluster.pki.Pem;
 import io.quorlite.node.internal.cluster.pki.SelfSignedCertificate;
 import io.quorlite.node.internal.data.backup.targets.ScriptedServer.Received;
 import io.quorlite.node.internal.host.config.Configuration;

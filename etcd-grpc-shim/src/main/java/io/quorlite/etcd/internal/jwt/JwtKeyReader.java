@@ -1,6 +1,6 @@
 package io.quorlite.etcd.internal.jwt;
 
-import io.quorlite.server.internal.tls.PemBlocks;
+import io.quorlite.jdbc.session.internal.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -18,19 +18,17 @@ import org.bouncycastle.crypto.params.RSAKeyParameters;
 import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
-import org.bouncycastle.util.io.pem.PemObject;
 
 /**
- * Reads unencrypted PEM keys of one algorithm, in PKCS#8 or OpenSSL's traditional formats. Failures are
+ * Reads the keys that sign and verify tokens, and rejects keys of other algorithms. Failures are
  * {@link IllegalArgumentException}s with messages that are suitable for users.
  *
  * @param algorithm EC, RSA or Ed25519
  */
-record PemKeys(String algorithm) {
+record JwtKeyReader(String algorithm) {
     PrivateKey privateKey(byte[] pem) {
         // translateKey rejects a key of another algorithm
-        return read("private", () -> (PrivateKey)
-                factory().translateKey(PemBlocks.privateKey(text(pem)).orElseThrow()));
+        return read("private", () -> (PrivateKey) factory().translateKey(Pem.privateKey(text(pem))));
     }
 
     /** Derives the public key from a PEM private key. */
@@ -44,12 +42,11 @@ record PemKeys(String algorithm) {
     /** Reads a public key from a PEM public key or certificate. */
     PublicKey publicKey(byte[] pem) {
         return read("public", () -> {
-            PemObject object =
-                    PemBlocks.find(text(pem), "PUBLIC KEY", "CERTIFICATE").orElseThrow();
+            Pem.Block block = Pem.blocks(text(pem), "PUBLIC KEY|CERTIFICATE").get(0);
             return publicKey(
-                    object.getType().equals("CERTIFICATE")
-                            ? Certificate.getInstance(object.getContent()).getSubjectPublicKeyInfo()
-                            : SubjectPublicKeyInfo.getInstance(object.getContent()));
+                    block.label().equals("CERTIFICATE")
+                            ? Certificate.getInstance(block.der()).getSubjectPublicKeyInfo()
+                            : SubjectPublicKeyInfo.getInstance(block.der()));
         });
     }
 
