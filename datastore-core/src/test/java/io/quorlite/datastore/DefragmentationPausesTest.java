@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.internal.kv.state.CompactionSweep;
 import io.quorlite.internal.kv.state.Defragmentation;
 import io.quorlite.internal.kv.state.StoreState;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -36,7 +36,7 @@ final class DefragmentationPausesTest {
 
     @BeforeEach
     void open() throws IOException {
-        state = new StoreState(SqliteStore.FACTORY, file(), 1, 1, failures::add);
+        state = new StoreState(SqliteStores.FACTORY, file(), 1, 1, failures::add);
     }
 
     @AfterEach

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.kv.read.ReadPath;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.RaftLog;
@@ -82,7 +82,7 @@ class LongReadsTest {
     private final class SlowHashes implements Store.Factory {
         @Override
         public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
-            Store real = SqliteStore.FACTORY.open(file, readConnections, fatal);
+            Store real = SqliteStores.FACTORY.open(file, readConnections, fatal);
             return (Store) Proxy.newProxyInstance(
                     Store.class.getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
                         if (method.getName().equals("hash")) {
@@ -98,7 +98,7 @@ class LongReadsTest {
 
         @Override
         public void install(Path copy, Path file, Throttle throttle) throws IOException {
-            SqliteStore.FACTORY.install(copy, file, throttle);
+            SqliteStores.FACTORY.install(copy, file, throttle);
         }
     }
 

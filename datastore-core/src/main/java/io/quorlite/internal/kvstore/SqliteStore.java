@@ -1,10 +1,8 @@
 package io.quorlite.internal.kvstore;
 
-import io.quorlite.internal.kvstore.file.AppendedDatabases;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
 import io.quorlite.internal.kvstore.file.CopyVerifier;
 import io.quorlite.internal.kvstore.file.StagedBackup;
-import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
 import io.quorlite.internal.kvstore.index.KeyGrouping;
 import io.quorlite.internal.kvstore.index.KeyIndex;
@@ -12,9 +10,7 @@ import io.quorlite.internal.kvstore.index.RowCache;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.kvstore.table.HistoryHash;
-import io.quorlite.internal.kvstore.table.HistoryHasher;
 import io.quorlite.internal.kvstore.table.HistoryRowReader;
-import io.quorlite.internal.kvstore.table.KeyReads;
 import io.quorlite.internal.kvstore.table.MetaTable;
 import io.quorlite.internal.kvstore.table.PositionRow;
 import io.quorlite.internal.kvstore.table.Schema;
@@ -27,19 +23,14 @@ import io.quorlite.internal.kvstore.table.UnsavedRows;
 import io.quorlite.internal.kvstore.table.Writer;
 import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.mvcc.KeySpace;
-import io.quorlite.internal.mvcc.MvccException;
 import io.quorlite.internal.statemachine.Staging;
-import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.sqlite.Checkpointer;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
 import io.quorlite.internal.storage.sqlite.PinnedFile;
-import io.quorlite.internal.storage.sqlite.ReadConnection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
-import io.quorlite.internal.storage.sqlite.StoppedDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.mvcc.Bytes;
@@ -74,43 +65,6 @@ import org.slf4j.Logger;
  * Call {@link #abandon} in that case, not {@link #close}.
  */
 public final class SqliteStore implements Store {
-    /** The factory for stores in SQLite files. */
-    public static final Factory FACTORY = new Factory() {
-        @Override
-        public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
-            return SqliteStore.open(file, readConnections, fatal);
-        }
-
-        @Override
-        public void install(Path copy, Path file, Throttle throttle) throws IOException {
-            SqliteStore.install(copy, file, throttle);
-        }
-
-        @Override
-        public VerifiedCopy prepare(Path copy) throws IOException {
-            return VerifiedDatabaseFile.of(copy, Throttle.none());
-        }
-
-        @Override
-        public @Nullable StorePosition position(Path file) throws IOException {
-            return SqliteStore.position(file);
-        }
-
-        @Override
-        public Bundle appendedDatabases(Path copy) throws IOException {
-            return AppendedDatabases.in(copy, Files.size(copy));
-        }
-
-        @Override
-        public List<SystemRecord> records(Path copy) {
-            return StoreFile.records(copy);
-        }
-
-        @Override
-        public void verify(Path copy, Throttle throttle) throws IOException {
-            var unused = CopyVerifier.verify(copy, throttle);
-        }
-    };
 
     private static final Logger log = Loggers.getLogger(SqliteStore.class);
 
@@ -139,6 +93,7 @@ public final class SqliteStore implements Store {
     private final Compaction compaction;
     private final PageDefragmenter defragmenter;
     private final Checkpointer checkpointer;
+    private final PublishedReads reads;
 
     // Read from the database at startup. restoreLeases and takeRecords return these once and then clear them.
     private List<Lease> loadedLeases;
@@ -146,14 +101,8 @@ public final class SqliteStore implements Store {
     private List<SystemRecord> loadedRecords;
 
     /**
-     * The revisions and rows that readers currently see. They may include changes that are not yet committed in SQLite
-     * or synced; after a crash, replaying the Raft log restores those.
-     */
-    private volatile Published published;
-
-    /**
      * The index of the last Raft log entry whose changes are committed in SQLite. Never above the applied index that
-     * readers see in {@link #published}.
+     * readers see in {@link #position}.
      */
     private volatile long savedIndex;
 
@@ -166,8 +115,6 @@ public final class SqliteStore implements Store {
     private final Object scrubbing = new Object();
 
     private @Nullable ScrubPass scrub; // guarded by scrubbing
-
-    private record Published(StorePosition position, UnsavedRows.View unsaved) {}
 
     private SqliteStore(
             SqliteDatabase<HistoryRowReader> database, SavedIndex savedKeys, RowCache cache, Consumer<Throwable> fatal)
@@ -183,7 +130,7 @@ public final class SqliteStore implements Store {
         this.loadedAttachments = loaded.attachments();
         this.loadedLeases = loaded.leases();
         this.loadedRecords = loaded.records();
-        this.published = new Published(StorePosition.of(meta), unsaved.view());
+        this.reads = new PublishedReads(database, index, cache, StorePosition.of(meta), unsaved.view());
         this.savedIndex = meta.appliedIndex();
         this.keySpace = new SqliteKeySpace(
                 writer,
@@ -394,13 +341,13 @@ public final class SqliteStore implements Store {
     public void save() {
         if (writer.save()) {
             unsaved.clear();
-            publish(published.position);
+            publish(reads.position());
             saved();
         }
     }
 
     private void publish(StorePosition position) {
-        published = new Published(position, unsaved.view());
+        reads.publish(position, unsaved.view());
     }
 
     /**
@@ -408,7 +355,7 @@ public final class SqliteStore implements Store {
      * that readers can see have been committed in SQLite.
      */
     private void saved() {
-        long index = published.position.appliedIndex();
+        long index = reads.position().appliedIndex();
         long entries = index - savedIndex;
         savedIndex = index;
         long written = keySpace.takeWrittenBytes() + staging.takeWrittenBytes();
@@ -486,22 +433,12 @@ public final class SqliteStore implements Store {
 
     @Override
     public StorePosition position() {
-        return published.position;
+        return reads.position();
     }
 
     @Override
     public <T> T read(Function<KeySpace, T> evaluation) {
-        while (true) {
-            // read this before any row, so that the queries find all rows of that revision (see ReadView)
-            Published seen = published;
-            try {
-                return database.readers()
-                        .read(rows -> evaluation.apply(
-                                new ReadView(seen.position, this::position, index, cache, seen.unsaved.over(rows))));
-            } catch (ReadView.OvertakenException e) {
-                // Retry with a new view. Each retry needs another compaction at a newer revision, so the loop ends.
-            }
-        }
+        return reads.read(evaluation);
     }
 
     @Override
@@ -531,53 +468,23 @@ public final class SqliteStore implements Store {
 
     @Override
     public void prefetch(List<Bytes> keys) {
-        Published seen = published; // read before querying, so that the queries find all of its rows
-        database.readers().read(rows -> {
-            new KeyReads(index, cache, seen.unsaved.over(rows), compacted -> {})
-                    .prefetch(keys, seen.position.revision());
-            return true;
-        });
+        reads.prefetch(keys);
     }
 
     @Override
     public <T> @Nullable T readInMemory(Function<KeySpace, T> evaluation) {
-        try {
-            return evaluation.apply(new ReadView(position(), this::position, index, cache, null));
-        } catch (KeyReads.NotInMemoryException | ReadView.OvertakenException e) {
-            return null;
-        }
+        return reads.readInMemory(evaluation);
     }
 
     @Override
     public HistoryBatch history(
             long from, long to, Predicate<Bytes> wanted, boolean prevKv, int revisionsMax, long bytesMax) {
-        Published seen = published;
-        if (from < seen.position.compactRevision()) {
-            throw compacted(from, seen.position);
-        }
-        long last = Math.min(to, seen.position.revision());
-        return database.readers()
-                .read(rows -> new HistoryReader(
-                                index, seen.unsaved.over(rows), this::position, wanted, prevKv, revisionsMax, bytesMax)
-                        .read(from, last));
+        return reads.history(from, to, wanted, prevKv, revisionsMax, bytesMax);
     }
 
     @Override
     public HistoryHash hash(long revision) {
-        try (ReadConnection<HistoryRowReader> connection = database.openReader()) {
-            while (true) {
-                Published seen = published;
-                StorePosition position = seen.position;
-                long upTo = revision == 0 ? position.revision() : revision;
-                requireReadable(upTo, position);
-                int hash = HistoryHasher.by(index, position.compactRevision())
-                        .hash(seen.unsaved.over(connection.reader()), upTo);
-                connection.end();
-                if (position().compactRevision() == position.compactRevision()) {
-                    return new HistoryHash(hash, upTo, position.compactRevision(), position.revision());
-                }
-            }
-        }
+        return reads.hash(revision);
     }
 
     @Override
@@ -604,23 +511,6 @@ public final class SqliteStore implements Store {
         return index.heapBytes();
     }
 
-    private static void requireReadable(long revision, StorePosition position) {
-        if (revision > position.revision()) {
-            throw new MvccException(
-                    MvccException.Kind.FUTURE_REVISION,
-                    "revision " + revision + " is a future revision; the current revision is " + position.revision());
-        }
-        if (revision < position.compactRevision()) {
-            throw compacted(revision, position);
-        }
-    }
-
-    private static MvccException compacted(long revision, StorePosition position) {
-        return new MvccException(
-                MvccException.Kind.COMPACTED,
-                "revision " + revision + " is below the compacted revision " + position.compactRevision());
-    }
-
     @Override
     public DatabaseSize size() {
         return writer.size();
@@ -640,32 +530,6 @@ public final class SqliteStore implements Store {
             Files.deleteIfExists(target);
             throw e;
         }
-    }
-
-    // ---- files that are not open
-
-    /**
-     * Reads the applied index and revisions of the store in {@code file} without modifying the file.
-     *
-     * @return null if there is no store, or if it cannot be read without modifying it
-     */
-    public static @Nullable StorePosition position(Path file) throws IOException {
-        return StoppedDatabase.read(file, connection -> StorePosition.of(MetaTable.read(connection)));
-    }
-
-    /** Copies the database of a stopped member; see {@link StoppedDatabase#copy}. */
-    public static void copyStopped(Path file, Path target) throws IOException {
-        StoppedDatabase.copy(file, target);
-    }
-
-    /**
-     * Verifies {@code copy} and durably replaces {@code file} with it. A crash leaves either the old database or the
-     * new one. Both paths must be on the same file system, and the store on {@code file} must be closed or abandoned.
-     */
-    public static CopiedDatabase install(Path copy, Path file, Throttle throttle) throws IOException {
-        VerifiedDatabaseFile verified = VerifiedDatabaseFile.of(copy, throttle);
-        verified.install(file);
-        return verified.metadata();
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.quorlite.internal.node;
 
 import io.quorlite.internal.concurrent.NodeThreads;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.storage.disk.Volume;
@@ -30,7 +30,7 @@ public record MemberEnvironment(
     }
 
     public static final MemberEnvironment REAL = new MemberEnvironment(
-            System::nanoTime, new SecureRandom()::nextLong, NodeThreads::start, SqliteStore.FACTORY, Volume::local);
+            System::nanoTime, new SecureRandom()::nextLong, NodeThreads::start, SqliteStores.FACTORY, Volume::local);
 
     /** Starts a member's threads. */
     public interface Threads {

@@ -58,7 +58,7 @@ final class ReplicaSnapshots implements LiveSnapshots {
         return copy(() -> {
             try {
                 CopiedDatabase copy = snapshots.copyTo(target);
-                state.verify(target);
+                state.inspector().verify(target);
                 return copy;
             } catch (InsufficientSpaceException e) {
                 state.checkIntegrity(); // otherwise a corrupt member with little space would send live snapshots

@@ -6,7 +6,7 @@ import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.RestoreStep;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.ClusterReassignment;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.salvage.SalvagedStore;
 import io.quorlite.internal.raft.RaftRemains;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
@@ -100,7 +100,7 @@ public final class Salvage {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         Map<Long, Long> groupCounts = new TreeMap<>();
         Losses losses;
-        try (StoreState state = new StoreState(SqliteStore.FACTORY, target, identity.clusterId(), 1, failure::set)) {
+        try (StoreState state = new StoreState(SqliteStores.FACTORY, target, identity.clusterId(), 1, failure::set)) {
             SalvageReplay replay = new SalvageReplay(state, base);
             if (base.appliedIndex() >= 0) {
                 raft.read(base.appliedIndex(), replay::apply);

@@ -132,7 +132,7 @@ class SavedIndexTest {
         }
         fixture.store.abandon();
 
-        SqliteStore.install(snapshot, fixture.file, Throttle.none());
+        SqliteStores.install(snapshot, fixture.file, Throttle.none());
 
         corruptCanary();
         fixture.store = fixture.open();

@@ -1,6 +1,6 @@
 package io.quorlite.internal.simulation;
 
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.sqlite.Throttle;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 final class PowerLossStores implements Store.Factory {
     @Override
     public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
-        Store real = SqliteStore.FACTORY.open(file, readConnections, fatal);
+        Store real = SqliteStores.FACTORY.open(file, readConnections, fatal);
         keep(real, file);
         return (Store) Proxy.newProxyInstance(
                 Store.class.getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
@@ -40,17 +40,17 @@ final class PowerLossStores implements Store.Factory {
 
     @Override
     public void install(Path copy, Path file, Throttle throttle) throws IOException {
-        SqliteStore.FACTORY.install(copy, file, throttle);
+        SqliteStores.FACTORY.install(copy, file, throttle);
     }
 
     @Override
     public Bundle appendedDatabases(Path copy) throws IOException {
-        return SqliteStore.FACTORY.appendedDatabases(copy);
+        return SqliteStores.FACTORY.appendedDatabases(copy);
     }
 
     @Override
     public List<SystemRecord> records(Path copy) throws IOException {
-        return SqliteStore.FACTORY.records(copy);
+        return SqliteStores.FACTORY.records(copy);
     }
 
     /** Saves the store's current contents as its durable state. */

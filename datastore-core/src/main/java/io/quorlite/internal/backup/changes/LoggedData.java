@@ -2,7 +2,7 @@ package io.quorlite.internal.backup.changes;
 
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.kv.state.StoreState;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.replication.CommittedEntry;
@@ -25,7 +25,7 @@ public final class LoggedData {
         member.copyDatabase(copy);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         try (StoreState state =
-                new StoreState(SqliteStore.FACTORY, copy, member.identity().clusterId(), 1, failure::set)) {
+                new StoreState(SqliteStores.FACTORY, copy, member.identity().clusterId(), 1, failure::set)) {
             member.readLog(state.position().appliedIndex(), (index, term, data) -> {
                 var effects = new OfflineReplica.Effects(new CommittedEntry(index, term, data), Long.MAX_VALUE);
                 state.write(effects);

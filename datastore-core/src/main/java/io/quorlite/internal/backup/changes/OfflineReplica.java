@@ -5,7 +5,7 @@ import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.kv.proposal.CommandCost;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.ReplacedDatabases;
 import io.quorlite.internal.kvstore.table.StorePosition;
@@ -39,7 +39,7 @@ final class OfflineReplica implements AutoCloseable {
     /** Creates an empty replica, whose SQL databases are stored next to the key-value database {@code database}. */
     OfflineReplica(Path database, long clusterId) throws IOException {
         this.database = database;
-        state = new StoreState(SqliteStore.FACTORY, database, clusterId, 1, failure::set);
+        state = new StoreState(SqliteStores.FACTORY, database, clusterId, 1, failure::set);
         databases =
                 new SqlDatabases(DatabaseFiles.sqlDirectory(database), SqlDatabase.Environment.offline(failure::set));
         sql = new SqlLogDispatcher(state, databases);

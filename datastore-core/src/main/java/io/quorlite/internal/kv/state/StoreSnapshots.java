@@ -156,7 +156,8 @@ public final class StoreSnapshots {
             CopiedDatabase copy = state.copyTo(target);
             boolean complete = false;
             try {
-                SortedMap<Long, String> names = DatabaseBackup.names(state.records(target));
+                SortedMap<Long, String> names =
+                        DatabaseBackup.names(state.inspector().records(target));
                 requireKnown(without, names.values());
                 names.values().removeAll(without);
                 if (names.isEmpty()) {
@@ -283,7 +284,7 @@ public final class StoreSnapshots {
      * @throws IOException if the snapshot is truncated or fails a checksum
      */
     public Unpacked verify(Path copy) throws IOException {
-        Store.VerifiedCopy keys = state.prepare(copy);
+        Store.VerifiedCopy keys = state.inspector().prepare(copy);
         try {
             PartPaths beside = id -> DatabaseFiles.sibling(copy, "-" + Long.toHexString(id));
             return new Unpacked(copy, keys, unpack(copy, beside, Throttle.none()));
@@ -329,7 +330,7 @@ public final class StoreSnapshots {
     }
 
     private Map<Long, Path> unpack(Path copy, PartPaths paths, Throttle throttle) throws IOException {
-        Bundle bundle = state.sqlBundleOf(copy);
+        Bundle bundle = state.inspector().sqlBundleOf(copy);
         Map<Long, Path> parts = new TreeMap<>();
         for (String id : bundle.names()) {
             long number = Long.parseUnsignedLong(id, 16);

@@ -6,16 +6,13 @@ import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
-import io.quorlite.internal.kvstore.index.IndexSize;
 import io.quorlite.internal.kvstore.index.KeyGrouping;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.lease.LeaseTable;
 import io.quorlite.internal.statemachine.KvStateMachine;
 import io.quorlite.internal.statemachine.Staging;
-import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.directory.DivergedMarker;
-import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
 import io.quorlite.internal.storage.sqlite.PinnedFile;
@@ -24,7 +21,6 @@ import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.SystemTable;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
-import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class StoreState implements AutoCloseable {
-    /** A database and the state machine built from it, which are always replaced together. */
-    private record Opened(Store store, KvStateMachine machine) {}
 
     /**
      * A write to the key-value database, run under the write lock. It must commit any transaction that it begins;
@@ -70,7 +64,7 @@ public final class StoreState implements AutoCloseable {
     private final PlaceholderDatabase placeholder;
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantReadWriteLock swapping = new ReentrantReadWriteLock();
-    private volatile Opened opened;
+    private volatile OpenedStore opened;
     private volatile boolean closed; // never reset; written under the lock "swapping"
     private volatile boolean failed;
     private volatile @Nullable DatastoreException outOfService;
@@ -117,7 +111,7 @@ public final class StoreState implements AutoCloseable {
         this.opened = replaceable ? openReplaceable() : openStore(file);
     }
 
-    private Opened openReplaceable() throws IOException {
+    private OpenedStore openReplaceable() throws IOException {
         try {
             if (divergedMarker.isSet()) {
                 throw DivergedMarker.exception();
@@ -154,7 +148,7 @@ public final class StoreState implements AutoCloseable {
         swapping.readLock().lock();
         try {
             requireOpen();
-            return use.apply(opened.store);
+            return use.apply(opened.store());
         } finally {
             swapping.readLock().unlock();
         }
@@ -170,7 +164,7 @@ public final class StoreState implements AutoCloseable {
         }
         try {
             requireOpen();
-            return use.apply(opened.store);
+            return use.apply(opened.store());
         } finally {
             swapping.readLock().unlock();
         }
@@ -184,7 +178,9 @@ public final class StoreState implements AutoCloseable {
             return 0;
         }
         try {
-            return closed || failed || betweenDatabases || outOfService != null ? 0 : opened.store.count(range);
+            return closed || failed || betweenDatabases || outOfService != null
+                    ? 0
+                    : opened.store().count(range);
         } finally {
             swapping.readLock().unlock();
         }
@@ -195,7 +191,7 @@ public final class StoreState implements AutoCloseable {
      * result is incomplete while the database is being replaced.
      */
     public SpaceUsage space(KeyRange range) {
-        return opened.store.space(range);
+        return opened.store().space(range);
     }
 
     /**
@@ -203,7 +199,7 @@ public final class StoreState implements AutoCloseable {
      * {@code grouping} defines. May visit every key, which can take seconds.
      */
     public <G> GroupedSpace<G> spaceByGroup(KeyRange range, KeyGrouping<G> grouping, int groupsMax) {
-        return opened.store.spaceByGroup(range, grouping, groupsMax);
+        return opened.store().spaceByGroup(range, grouping, groupsMax);
     }
 
     /** Sets the prefixes for which {@link #trackedSpace} takes constant time, in this database and its replacements. */
@@ -211,7 +207,7 @@ public final class StoreState implements AutoCloseable {
         writing.lock();
         try {
             trackedPrefixes = prefixes;
-            opened.store.track(prefixes);
+            opened.store().track(prefixes);
         } finally {
             writing.unlock();
         }
@@ -222,7 +218,7 @@ public final class StoreState implements AutoCloseable {
      * being replaced, returns the old database's last value for a prefix that was passed to {@code track}.
      */
     public SpaceUsage trackedSpace(Bytes prefix) {
-        return opened.store.trackedSpace(prefix);
+        return opened.store().trackedSpace(prefix);
     }
 
     /** Verifies the whole database; see {@link Store#checkIntegrity}. */
@@ -235,9 +231,7 @@ public final class StoreState implements AutoCloseable {
 
     /** Returns the estimated heap bytes of the key index and the lease table. */
     public long indexBytes() {
-        Opened now = opened;
-        LeaseTable leases = now.machine.leases();
-        return now.store.indexBytes() + IndexSize.ofLeases(leases.size(), leases.attachedKeys());
+        return opened.indexBytes();
     }
 
     /**
@@ -249,8 +243,8 @@ public final class StoreState implements AutoCloseable {
         writing.lock();
         try {
             requireOpen();
-            batch.write(opened.store, opened.machine);
-            opened.machine.records().publish();
+            batch.write(opened.store(), opened.machine());
+            opened.machine().records().publish();
         } finally {
             writing.unlock();
         }
@@ -270,11 +264,6 @@ public final class StoreState implements AutoCloseable {
     /** Replaces the database as {@link #install(Path)} does, and verifies the snapshot at the pace of {@code throttle}. */
     public void install(Path copy, Throttle throttle) throws IOException {
         install(target -> stores.install(copy, target, throttle));
-    }
-
-    /** Verifies the key-value database of the snapshot {@code copy} for a later installation, without any lock. */
-    Store.VerifiedCopy prepare(Path copy) throws IOException {
-        return stores.prepare(copy);
     }
 
     void install(Store.VerifiedCopy copy) throws IOException {
@@ -302,7 +291,7 @@ public final class StoreState implements AutoCloseable {
         try {
             requireOpen();
             betweenDatabases = true; // stays true if opening the new database fails
-            ending.end(opened.store);
+            ending.end(opened.store());
             opened = openStore(file);
             betweenDatabases = false;
         } finally {
@@ -354,7 +343,7 @@ public final class StoreState implements AutoCloseable {
                 throw ExceptionMapper.stopped();
             }
             if (!betweenDatabases) {
-                opened.store.abandon();
+                opened.store().abandon();
                 betweenDatabases = true;
             }
             verified.install(file);
@@ -376,7 +365,7 @@ public final class StoreState implements AutoCloseable {
 
     /** Returns whether some applied and visible changes have not been written to the database file. */
     boolean isUnsaved() {
-        return opened.store.isUnsaved();
+        return opened.store().isUnsaved();
     }
 
     /**
@@ -384,7 +373,7 @@ public final class StoreState implements AutoCloseable {
      * instead of waiting for more changes.
      */
     boolean isSaveDue() {
-        return opened.store.isSaveDue();
+        return opened.store().isSaveDue();
     }
 
     /**
@@ -405,7 +394,7 @@ public final class StoreState implements AutoCloseable {
         writing.lock();
         try {
             if (!closed && !failed && !betweenDatabases && outOfService == null) {
-                opened.store.save();
+                opened.store().save();
             }
         } finally {
             writing.unlock();
@@ -426,7 +415,7 @@ public final class StoreState implements AutoCloseable {
             if (closed || failed || betweenDatabases) {
                 throw ExceptionMapper.stopped();
             }
-            return opened.store.persist();
+            return opened.store().persist();
         } finally {
             swapping.readLock().unlock();
         }
@@ -444,7 +433,7 @@ public final class StoreState implements AutoCloseable {
         swapping.readLock().lock();
         try {
             requireOpen();
-            return opened.store.copyTo(target);
+            return opened.store().copyTo(target);
         } finally {
             swapping.readLock().unlock();
         }
@@ -467,7 +456,7 @@ public final class StoreState implements AutoCloseable {
             writing.lock();
             try {
                 requireOpen();
-                return opened.store.pin();
+                return opened.store().pin();
             } finally {
                 writing.unlock();
             }
@@ -477,26 +466,14 @@ public final class StoreState implements AutoCloseable {
         }
     }
 
-    /** Returns the table of contents of the SQL databases that are appended to the snapshot file {@code copy}. */
-    public Bundle sqlBundleOf(Path copy) throws IOException {
-        return stores.appendedDatabases(copy);
-    }
-
-    /** Returns the applied index of a snapshot's key-value database, or 0 if it cannot be read. */
-    public long appliedIndexOf(Path copy) throws IOException {
-        StorePosition position = stores.position(copy);
-        return position == null ? 0 : position.appliedIndex();
-    }
-
-    /** Returns the system records stored in the snapshot file {@code copy}. */
-    List<SystemRecord> records(Path copy) throws IOException {
-        return stores.records(copy);
+    public SnapshotInspector inspector() {
+        return new SnapshotInspector(stores, () -> position().appliedIndex());
     }
 
     /** Returns the position (applied index and revisions) that is visible to readers. */
     public StorePosition position() {
         StorePosition known = lastKnown;
-        return known != null ? known : opened.store.position();
+        return known != null ? known : opened.store().position();
     }
 
     public long revision() {
@@ -504,25 +481,20 @@ public final class StoreState implements AutoCloseable {
     }
 
     public DatabaseSize size() {
-        return opened.store.size();
-    }
-
-    /** Verifies a snapshot as its receiver would, throttled so as not to slow down other work. */
-    public void verify(Path copy) throws IOException {
-        stores.verify(copy, Throttle.whileWriting(() -> position().appliedIndex()));
+        return opened.store().size();
     }
 
     /** Returns the users and roles. They are at least as recent as the key-value data that readers can see. */
     public AuthState auth() {
-        return opened.machine.auth();
+        return opened.machine().auth();
     }
 
     public LeaseTable leases() {
-        return opened.machine.leases();
+        return opened.machine().leases();
     }
 
     public SystemTable records() {
-        return opened.machine.records();
+        return opened.machine().records();
     }
 
     /**
@@ -530,17 +502,17 @@ public final class StoreState implements AutoCloseable {
      * thread.
      */
     public SortedMap<Long, Long> sqlCommitGroups() {
-        return opened.machine.commitGroupCounts();
+        return opened.machine().commitGroupCounts();
     }
 
     /** Returns the ids of the SQL databases whose next commit group has some of its chunks in the log, but not its last. Only for the apply thread. */
     public SortedSet<Long> sqlIncompleteGroups() {
-        return opened.machine.incompleteCommitGroups();
+        return opened.machine().incompleteCommitGroups();
     }
 
     /** Returns the progress of the backup upload of an online restore, or null if no upload is in progress. */
     public @Nullable Staging staging() {
-        return opened.machine.staging();
+        return opened.machine().staging();
     }
 
     /** Marks the member as failed, so that nothing more is written to the database, not even by {@link #close}. */
@@ -561,9 +533,9 @@ public final class StoreState implements AutoCloseable {
                 return;
             }
             if (failed || corrupt) {
-                opened.store.abandon();
+                opened.store().abandon();
             } else {
-                opened.store.close();
+                opened.store().close();
             }
         } finally {
             swapping.writeLock().unlock();
@@ -593,41 +565,7 @@ public final class StoreState implements AutoCloseable {
         }
     }
 
-    private Opened openStore(Path database) throws IOException {
-        Store store = stores.open(database, readConnections, fatal);
-        try {
-            requireCluster(store);
-            store.track(trackedPrefixes);
-            return new Opened(store, machineOver(store));
-        } catch (IOException | RuntimeException e) {
-            store.abandon();
-            throw e;
-        }
-    }
-
-    private void requireCluster(Store store) throws IOException {
-        StorePosition position = store.position();
-        if (position.clusterId() == 0) {
-            store.begin();
-            store.clusterId(clusterId);
-            store.commit(position.appliedIndex(), position.appliedTerm(), position.stateHash());
-        } else if (position.clusterId() != clusterId) {
-            throw new IOException(
-                    "the database " + file + " belongs to cluster " + MemberIdentity.hex(position.clusterId())
-                            + ", but this member belongs to cluster " + MemberIdentity.hex(clusterId));
-        }
-    }
-
-    private static KvStateMachine machineOver(Store store) {
-        LeaseTable leases = new LeaseTable();
-        store.restoreLeases(leases::grant, (key, lease) -> leases.attach(lease, key));
-        return KvStateMachine.over(
-                store.keySpace(),
-                store,
-                store,
-                store,
-                leases,
-                SystemTable.of(store.takeRecords()),
-                store.position().stateHash());
+    private OpenedStore openStore(Path database) throws IOException {
+        return OpenedStore.of(stores.open(database, readConnections, fatal), file, clusterId, trackedPrefixes);
     }
 }

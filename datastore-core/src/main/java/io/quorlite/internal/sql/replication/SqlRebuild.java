@@ -159,8 +159,8 @@ public final class SqlRebuild implements AutoCloseable {
     }
 
     private void install(Path copy, Set<Long> needingSnapshot) throws IOException {
-        Bundle bundle = state.sqlBundleOf(copy);
-        long index = state.appliedIndexOf(copy);
+        Bundle bundle = state.inspector().sqlBundleOf(copy);
+        long index = state.inspector().appliedIndexOf(copy);
         for (long id : needingSnapshot) {
             String part = Long.toHexString(id);
             if (!bundle.names().contains(part)) {

@@ -1,7 +1,7 @@
 package io.quorlite.internal.storage.directory;
 
 import io.quorlite.internal.kvstore.ClusterReassignment;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.RaftRemains;
 import io.quorlite.internal.sql.storage.OfflineApplier;
@@ -30,7 +30,7 @@ public final class RaftRepair {
         try (DataDirectory data = DataDirectory.openStopped(directory)) {
             MemberIdentity identity = data.identity();
             RaftRemains remains = new RaftRemains(data.raft(), identity.self(), identity.initialMembers());
-            StorePosition applied = SqliteStore.position(data.database());
+            StorePosition applied = SqliteStores.position(data.database());
             // A remaining WAL means that the database itself did not open.
             if (applied == null
                     || DatabaseFiles.sibling(data.database(), "-wal").toFile().length() > 0

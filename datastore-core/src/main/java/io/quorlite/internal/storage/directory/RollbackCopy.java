@@ -1,6 +1,6 @@
 package io.quorlite.internal.storage.directory;
 
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -34,7 +34,7 @@ final class RollbackCopy {
      * @param directory the target, which must be empty
      */
     static void save(DataDirectory data, Path directory) throws IOException {
-        SqliteStore.copyStopped(data.database(), directory.resolve(DATABASE));
+        SqliteStores.copyStopped(data.database(), directory.resolve(DATABASE));
         Path snapshot = data.raft().resolve(SNAPSHOT_RECORD);
         if (Files.exists(snapshot)) {
             DurableFile.replace(directory.resolve(SNAPSHOT_RECORD), Files.readAllBytes(snapshot));
@@ -80,7 +80,7 @@ final class RollbackCopy {
                 DurableFile.replace(data.raft().resolve(SNAPSHOT_RECORD), Files.readAllBytes(snapshot));
             }
         }
-        var unused = SqliteStore.install(copy, data.database(), Throttle.none());
+        var unused = SqliteStores.install(copy, data.database(), Throttle.none());
         return true;
     }
 
@@ -90,7 +90,7 @@ final class RollbackCopy {
      */
     private static long applied(DataDirectory data) {
         try {
-            StorePosition position = SqliteStore.position(data.database());
+            StorePosition position = SqliteStores.position(data.database());
             return position == null ? 0 : position.appliedIndex();
         } catch (IOException | RuntimeException e) {
             log.warn("cannot read the applied index of the database that the rollback replaces", e);

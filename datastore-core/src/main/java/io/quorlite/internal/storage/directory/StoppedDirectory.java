@@ -1,6 +1,6 @@
 package io.quorlite.internal.storage.directory;
 
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
@@ -103,7 +103,7 @@ public final class StoppedDirectory implements AutoCloseable {
      */
     public StoppedMember.Position position() throws IOException {
         StoppedMember.Position logged = SingleNodeRecovery.log(data).position();
-        StorePosition applied = SqliteStore.position(data.database());
+        StorePosition applied = SqliteStores.position(data.database());
         if (applied == null || applied.clusterId() != identity().clusterId()) {
             return logged;
         }
@@ -126,7 +126,7 @@ public final class StoppedDirectory implements AutoCloseable {
      * @throws IOException if the database is unreadable or corrupt
      */
     public long revision() throws IOException {
-        StorePosition applied = SqliteStore.position(data.database());
+        StorePosition applied = SqliteStores.position(data.database());
         return applied == null ? 0 : applied.revision();
     }
 
@@ -141,7 +141,7 @@ public final class StoppedDirectory implements AutoCloseable {
      * in its last 30 seconds may not have reached the database file.
      */
     public long unappliedEntries() throws IOException {
-        StorePosition applied = SqliteStore.position(data.database());
+        StorePosition applied = SqliteStores.position(data.database());
         long[] entries = new long[1];
         SingleNodeRecovery.log(data)
                 .read(applied == null ? 0 : applied.appliedIndex(), (index, term, entry) -> entries[0]++);
@@ -158,7 +158,7 @@ public final class StoppedDirectory implements AutoCloseable {
 
     /** Copies the key-value database to the new file {@code target}. */
     public void copyDatabase(Path target) throws IOException {
-        SqliteStore.copyStopped(data.database(), target);
+        SqliteStores.copyStopped(data.database(), target);
     }
 
     /**

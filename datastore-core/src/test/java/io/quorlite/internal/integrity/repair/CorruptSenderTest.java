@@ -12,7 +12,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.TestSqlClient;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.FileFault;
 import io.quorlite.internal.node.MemberEnvironment;
@@ -135,7 +135,7 @@ class CorruptSenderTest {
     private static final class NoCopies implements Store.Factory {
         @Override
         public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
-            Store real = SqliteStore.FACTORY.open(file, readConnections, fatal);
+            Store real = SqliteStores.FACTORY.open(file, readConnections, fatal);
             return (Store) Proxy.newProxyInstance(
                     Store.class.getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
                         if (method.getName().equals("copyTo")) {

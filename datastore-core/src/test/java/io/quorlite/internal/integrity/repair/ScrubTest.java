@@ -7,7 +7,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.kv.state.StoreState;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -23,7 +23,7 @@ class ScrubTest {
     void pausesForAnHourAfterFullPass(@TempDir Path directory) throws Exception {
         AtomicInteger slices = new AtomicInteger();
         try (StoreState state =
-                new StoreState(SqliteStore.FACTORY, directory.resolve("quorlite.db"), 1, 1, failure -> {})) {
+                new StoreState(SqliteStores.FACTORY, directory.resolve("quorlite.db"), 1, 1, failure -> {})) {
             Scrub scrub = new Scrub(
                     state,
                     slice -> {
@@ -58,7 +58,7 @@ class ScrubTest {
         List<String> found = new ArrayList<>();
         long clusterId = QuorumLoss.inspect(directory).clusterId();
 
-        try (StoreState state = new StoreState(SqliteStore.FACTORY, file, clusterId, 1, failure -> {})) {
+        try (StoreState state = new StoreState(SqliteStores.FACTORY, file, clusterId, 1, failure -> {})) {
             Scrub scrub = new Scrub(state, Runnable::run, failure -> found.add(failure.getMessage()));
             for (int i = 0; i < 10; i++) {
                 scrub.tick();

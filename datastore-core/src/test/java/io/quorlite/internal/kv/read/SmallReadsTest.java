@@ -7,6 +7,7 @@ import io.quorlite.datastore.FailureKinds;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.mvcc.KeySpace;
 import io.quorlite.internal.mvcc.MvccException;
@@ -60,7 +61,7 @@ class SmallReadsTest {
             }
             store.commit(1, 1, 1);
         }
-        state = new StoreState(SqliteStore.FACTORY, directory.resolve("quorlite.db"), CLUSTER, 2, fatal::add);
+        state = new StoreState(SqliteStores.FACTORY, directory.resolve("quorlite.db"), CLUSTER, 2, fatal::add);
     }
 
     @AfterEach

@@ -3,7 +3,7 @@ package io.quorlite.internal.kv.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.ScheduledSteps;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
@@ -35,7 +35,7 @@ final class CompactionSweepTest {
     @BeforeEach
     void open() throws IOException {
         Files.createDirectories(directory.resolve("db"));
-        state = new StoreState(SqliteStore.FACTORY, directory.resolve("quorlite.db"), 1, 1, failures::add);
+        state = new StoreState(SqliteStores.FACTORY, directory.resolve("quorlite.db"), 1, 1, failures::add);
         sweep = new CompactionSweep(state, steps, System::nanoTime, failures::add);
         for (int i = 0; i < VERSIONS; i++) {
             put();

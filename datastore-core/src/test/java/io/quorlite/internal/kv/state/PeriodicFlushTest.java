@@ -2,7 +2,7 @@ package io.quorlite.internal.kv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.mvcc.Bytes;
@@ -26,7 +26,7 @@ class PeriodicFlushTest {
 
     PeriodicFlushTest(@TempDir Path directory) throws IOException {
         wal = directory.resolve("quorlite.db-wal");
-        state = new StoreState(SqliteStore.FACTORY, directory.resolve("quorlite.db"), 1, 1, failures::add);
+        state = new StoreState(SqliteStores.FACTORY, directory.resolve("quorlite.db"), 1, 1, failures::add);
         flush = new PeriodicFlush(state, Runnable::run, failures::add);
     }
 

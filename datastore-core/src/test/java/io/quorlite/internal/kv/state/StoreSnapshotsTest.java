@@ -143,6 +143,7 @@ class StoreSnapshotsTest {
             byte[] whole = Files.readAllBytes(temp.resolve("copy"));
             int keys = (int) DatastoreAccess.node(store)
                     .state()
+                    .inspector()
                     .sqlBundleOf(temp.resolve("copy"))
                     .firstBytes();
             repeat(() -> store, "app", "INSERT INTO numbers VALUES (1)");

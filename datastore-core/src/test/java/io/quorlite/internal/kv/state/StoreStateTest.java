@@ -7,7 +7,7 @@ import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kvstore.ClusterReassignment;
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
@@ -71,7 +71,7 @@ class StoreStateTest {
 
     @Test
     void divergedDatabaseIsUsableOnlyInNewCluster() throws Exception {
-        try (StoreState state = open(SqliteStore.FACTORY)) {
+        try (StoreState state = open(SqliteStores.FACTORY)) {
             state.divergedMarker().set();
         }
         try (StoreState state = replaceable(1)) {
@@ -103,7 +103,7 @@ class StoreStateTest {
     }
 
     private StoreState replaceable(long clusterId) throws IOException {
-        return replaceable(SqliteStore.FACTORY, clusterId);
+        return replaceable(SqliteStores.FACTORY, clusterId);
     }
 
     private StoreState replaceable(Store.Factory files, long clusterId) throws IOException {
@@ -127,7 +127,7 @@ class StoreStateTest {
 
             apply(state, 10);
         }
-        assertThat(SqliteStore.position(temp.resolve("quorlite.db")))
+        assertThat(SqliteStores.position(temp.resolve("quorlite.db")))
                 .extracting(StorePosition::appliedIndex)
                 .isEqualTo(10L);
     }
@@ -174,7 +174,7 @@ class StoreStateTest {
             if (damaged) {
                 throw new CorruptDatabaseException("injected");
             }
-            return scripted(SqliteStore.FACTORY.open(file, readConnections, fatal));
+            return scripted(SqliteStores.FACTORY.open(file, readConnections, fatal));
         }
 
         private Store scripted(Store store) {
@@ -194,12 +194,12 @@ class StoreStateTest {
         @Override
         public void install(Path copy, Path file, Throttle throttle) throws IOException {
             verifying.run();
-            SqliteStore.FACTORY.install(copy, file, throttle);
+            SqliteStores.FACTORY.install(copy, file, throttle);
         }
 
         @Override
         public @Nullable StorePosition position(Path file) throws IOException {
-            return hidden ? null : SqliteStore.FACTORY.position(file);
+            return hidden ? null : SqliteStores.FACTORY.position(file);
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.StoreFixture;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.mvcc.KeySpace;
@@ -83,7 +84,7 @@ class CopyTest {
             fixture.store.abandon(); // leaves a WAL that must not be replayed into the new file
             assertThat(Files.size(DatabaseFiles.sibling(file, "-wal"))).isPositive();
 
-            CopiedDatabase installed = SqliteStore.install(copy, file, Throttle.none());
+            CopiedDatabase installed = SqliteStores.install(copy, file, Throttle.none());
 
             assertThat(installed.position().appliedIndex()).isEqualTo(2);
             assertThat(names()).containsExactly("other.db", "store.db");
@@ -133,7 +134,7 @@ class CopyTest {
         bytes[at] ^= 1;
         Files.write(copy, bytes);
 
-        assertThatThrownBy(() -> SqliteStore.install(copy, file, Throttle.none()))
+        assertThatThrownBy(() -> SqliteStores.install(copy, file, Throttle.none()))
                 .isInstanceOf(CorruptDatabaseException.class);
 
         try (StoreFixture fixture = new StoreFixture(file)) {

@@ -3,7 +3,7 @@ package io.quorlite.internal.kvstore.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.StoreFixture;
 import io.quorlite.internal.mvcc.KeySpace;
@@ -67,7 +67,7 @@ class PinnedDatabaseTest {
 
             assertThat(bytes(pin)).isEqualTo(before);
             assertThat(PinnedDatabase.position(pin).appliedIndex()).isEqualTo(index);
-            Store.VerifiedCopy copy = SqliteStore.FACTORY.prepare(Files.write(directory.resolve("copy"), before));
+            Store.VerifiedCopy copy = SqliteStores.FACTORY.prepare(Files.write(directory.resolve("copy"), before));
             copy.install(directory.resolve("other.db"));
         }
         try (StoreFixture other = new StoreFixture(directory.resolve("other.db"))) {
@@ -156,7 +156,7 @@ class PinnedDatabaseTest {
             }
         }
 
-        assertThatThrownBy(() -> SqliteStore.FACTORY.prepare(copy)).isInstanceOf(CorruptDatabaseException.class);
+        assertThatThrownBy(() -> SqliteStores.FACTORY.prepare(copy)).isInstanceOf(CorruptDatabaseException.class);
     }
 
     private List<String> posixLocks() throws IOException {
