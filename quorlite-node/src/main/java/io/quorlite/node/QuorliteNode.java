@@ -52,7 +52,6 @@ public final class QuorliteNode implements AutoCloseable {
     private final Datastore store;
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CompletableFuture<@Nullable Throwable> stopped = new CompletableFuture<>();
-    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
     private QuorliteNode(DataFolder folder, Node node) {
         this.folder = folder;
@@ -111,7 +110,9 @@ public final class QuorliteNode implements AutoCloseable {
 
     /** Returns a future that completes after the node has released its directory and ports: with null after {@link #close}, or with the error that stopped the node, such as its removal from the cluster. */
     public CompletableFuture<Void> terminated() {
-        return terminated.copy();
+        return stopped.thenCompose(failure -> failure == null
+                ? CompletableFuture.<Void>completedFuture(null)
+                : CompletableFuture.<Void>failedFuture(failure));
     }
 
     /** Transfers this node's leadership and vote if another node can take them, uploads the last changes to the continuous backup, and stops the node. Blocks, even if interrupted. Idempotent. */
@@ -134,7 +135,6 @@ public final class QuorliteNode implements AutoCloseable {
                 }
             } finally {
                 stopped.complete(failure);
-                var unused = failure == null ? terminated.complete(null) : terminated.completeExceptionally(failure);
             }
         });
     }
