@@ -122,7 +122,7 @@ public final class NodeAgent {
         return parser;
     }
 
-    public static boolean isCommand(String firstArgument) {
+    private static boolean isCommand(String firstArgument) {
         return COMMANDS.stream().anyMatch(sub -> sub.name.equals(firstArgument));
     }
 }

@@ -2,13 +2,12 @@ package io.quorlite.server.internal.http;
 
 import io.grpc.BindableService;
 import io.grpc.Status;
-import io.quorlite.server.internal.grpc.GrpcServer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A group of related gRPC services for one kind of client, such as etcd's, which a {@link GrpcServer} serves.
+ * A group of related gRPC services for one kind of client, such as etcd's, which the client port serves.
  * Thread-safe.
  */
 public interface ServiceFamily {

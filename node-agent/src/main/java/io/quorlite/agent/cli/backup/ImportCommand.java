@@ -93,9 +93,9 @@ public final class ImportCommand extends AgentCommand {
         if (behind > 0) {
             long bump = behind + BackupFiles.REVISIONS_SKIPPED;
             boolean clockSuffices = copied.sourceRevision() < BackupFiles.REVISIONS_SKIPPED;
-            output.lines.say(hint("    node-agent backup create -f moved.db" + global.dataDirOption()));
-            output.lines.say(hint("    node-agent restore moved.db --yes" + global.dataDirOption()
-                    + (clockSuffices ? "" : " --bump-revision " + bump)));
+            output.lines.say("    " + suggest("backup create", "-f moved.db"));
+            output.lines.say(
+                    "    " + suggest("restore", "moved.db --yes") + (clockSuffices ? "" : " --bump-revision " + bump));
         }
     }
 }

@@ -193,7 +193,6 @@ final class PartialRestoreDialog {
     }
 
     private String undoHint(String file) {
-        // append the path after calling hint(), which could otherwise insert options such as --data-dir into the path
-        return command.hint("To undo this restore: node-agent restore") + " --undo " + Suggestion.quoted(file);
+        return "To undo this restore: " + command.suggest("restore") + " --undo " + Suggestion.quoted(file);
     }
 }

@@ -4,6 +4,7 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.cluster.recover.LogEnd;
 import io.quorlite.agent.cluster.recover.ReplicaComparison;
@@ -205,18 +206,18 @@ public final class RecoverCommand extends GroupCommand {
                 progress.done("certificates", "moved the old cluster's certificates to " + survivor.oldCertificates());
             }
             List<Member> leftBehind = replica.otherMembers();
-            progress.say(hint(retirementInstructions(leftBehind)));
+            progress.say(retirementInstructions(leftBehind));
             String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
             if (!target.isEmpty()) {
-                progress.say(hint("The continuous backup in " + target
+                progress.say("The continuous backup in " + target
                         + " continues as a new timeline. The old one may have later changes of the"
-                        + " other members: node-agent backup list " + target + global.dataDirOption()));
+                        + " other members: " + suggest("backup list", Suggestion.quoted(target)));
             }
             if (folder.isInitialised() && !folder.isEmbedded()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
-                progress.say(hint("To add each other node again, run here: node-agent add-node" + global.dataDirOption()
-                        + "; then: " + Suggestion.on("that node", "join --reset <token>")));
+                progress.say("To add each other node again, run here: " + suggest("add-node") + "; then: "
+                        + SuggestedCommands.on("that node", "join --reset <token>"));
                 progress.say("Clients can keep their certificates; admins need the new admin.crt and admin.key in "
                         + folder.pki());
             } else {
@@ -252,10 +253,10 @@ public final class RecoverCommand extends GroupCommand {
                         + " (add --data-dir if it is not the default):");
         for (Member member : leftBehind) {
             text.append("\n  ")
-                    .append(Suggestion.on(
+                    .append(SuggestedCommands.on(
                             member.name() + " at " + member.peerAddress().host(), "stop"))
                     .append("; ")
-                    .append(Suggestion.on(member.name(), "reset --yes"));
+                    .append(SuggestedCommands.on(member.name(), "reset --yes"));
         }
         return text.toString();
     }

@@ -30,7 +30,6 @@ import io.quorlite.node.internal.setup.OldData;
 import io.quorlite.node.internal.setup.RestoredFolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -354,24 +353,23 @@ public final class RestoreCommand extends AgentCommand {
                         ? " is ready, with one node."
                         : " is restored, with one node. Start that node or its application."));
         if (!restore.others().isEmpty()) {
-            progress.say(hint("The old cluster's other members must not start with their old data: a quorum of them"
+            progress.say("The old cluster's other members must not start with their old data: a quorum of them"
                     + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
-                    + Suggestion.on("each of them", "reset --yes")));
+                    + SuggestedCommands.on("each of them", "reset --yes"));
         }
         restore.ca().outcome(folder).forEach(progress::say);
         restore.continuation().outcome().forEach(progress::say);
         restore.settings().describe().forEach(progress::say);
         if (aside != null) {
-            progress.say(hint("To return to the old data: node-agent stop" + global.dataDirOption()
-                    + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside)));
+            progress.say("To return to the old data: " + suggest("stop") + "; " + suggest("reset", "--yes") + "; "
+                    + OldData.undoCommand(folder, aside));
         }
         progress.say(report.text());
         if (token == null) {
-            progress.say(
-                    hint("To add each other node, run here: node-agent add-node" + global.dataDirOption() + "; then: "
-                            + Suggestion.on(
-                                    "that node",
-                                    "join --reset <token>" + restore.settings().joinOptions())));
+            progress.say("To add each other node, run here: " + suggest("add-node") + "; then: "
+                    + SuggestedCommands.on(
+                            "that node",
+                            "join --reset <token>" + restore.settings().joinOptions()));
         } else {
             progress.say("Run this on each other host (valid "
                     + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + token.uses() + " times):");

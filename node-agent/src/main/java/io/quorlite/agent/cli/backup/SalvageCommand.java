@@ -80,7 +80,7 @@ final class SalvageCommand extends AgentCommand {
         } else {
             progress.done("old data", "moved to " + result.movedTo);
             if (!others.isEmpty()) {
-                progress.say(hint(RecoverCommand.retirementInstructions(others)));
+                progress.say(RecoverCommand.retirementInstructions(others));
             }
             if (starts) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));

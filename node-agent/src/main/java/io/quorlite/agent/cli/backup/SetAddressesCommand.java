@@ -34,7 +34,7 @@ final class SetAddressesCommand extends AgentCommand {
 
         ProgressLines progress = new ProgressLines(this);
         Map<String, String> changed = AddressChange.apply(folder, assignments, progress);
-        progress.say("Run the same command on every other node. " + hint(nextStep(folder)));
+        progress.say("Run the same command on every other node. " + nextStep(folder));
         progress.lastStep("AddressChange", new Result(changed));
         return ExitCode.OK;
     }
@@ -45,7 +45,7 @@ final class SetAddressesCommand extends AgentCommand {
                     + " you supply if they name the old addresses, and start the members.";
         }
         return folder.isInitialised()
-                ? "Then start each node: node-agent start --wait none" + global.dataDirOption()
+                ? "Then start each node: " + suggest("start", "--wait none")
                 : "Then start each node with the new addresses in --initial-cluster.";
     }
 }

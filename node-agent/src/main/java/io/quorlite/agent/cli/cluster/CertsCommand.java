@@ -78,7 +78,7 @@ public final class CertsCommand extends GroupCommand {
             out().print(table);
             RotationStatus rotation = status.rotation();
             if (rotation != null) {
-                out().println(hint(rotationText(rotation)));
+                out().println(rotationText(this, rotation));
             }
             List<String> due = issued(status, DUE);
             if (!due.isEmpty()) {
@@ -120,7 +120,7 @@ public final class CertsCommand extends GroupCommand {
                 + String.join("\n  ", due);
     }
 
-    private static String rotationText(RotationStatus rotation) {
+    private static String rotationText(AgentCommand command, RotationStatus rotation) {
         String step = rotation.phase().equals("believe")
                 ? "Step 1 of 2: all nodes trust both CAs and issue new client certificates"
                 : "Step 2 of 2: all nodes get new certificates, then the old CA is dropped";
@@ -134,7 +134,7 @@ public final class CertsCommand extends GroupCommand {
         return "CA " + SpkiPin.parse(rotation.from()).brief() + " is being replaced by "
                 + SpkiPin.parse(rotation.to()).brief() + (rotation.undone() ? " (rollback)" : "") + ".\n" + step
                 + (rotation.waitingFor().isEmpty() ? "" : ".\nWaiting for " + String.join(", ", rotation.waitingFor()))
-                + clients + ".\nUndo: node-agent certs rotate-ca --undo";
+                + clients + ".\nUndo: " + command.suggest("certs rotate-ca") + " --undo";
     }
 
     @Command(name = "rotate-ca")
@@ -167,12 +167,12 @@ public final class CertsCommand extends GroupCommand {
             if (global.output.isMachine()) {
                 printResult("Certificates", status);
             } else if (status.rotation() != null) {
-                out().println(hint(rotationText(status.rotation())));
+                out().println(rotationText(this, status.rotation()));
                 List<String> due = issued(status, DUE);
                 if (!due.isEmpty()) {
                     out().println(renewalText(due));
                 }
-                out().println(hint("Check the progress: node-agent certs status"));
+                out().println("Check the progress: " + suggest("certs status"));
             }
             return ExitCode.OK;
         }
@@ -229,8 +229,7 @@ public final class CertsCommand extends GroupCommand {
                 out().println("revoked the " + (revoked.serial() == null ? "certificates" : "certificate " + name)
                         + " of " + revoked.revoked() + "; its connections will be closed within seconds");
                 if (Boolean.TRUE.equals(revoked.member())) {
-                    out().println(hint("The node is still a cluster member. To remove it: node-agent remove-node "
-                            + name + global.dataDirOption()));
+                    out().println("The node is still a cluster member. To remove it: " + suggest("remove-node", name));
                 }
             }
             return ExitCode.OK;

@@ -136,7 +136,7 @@ final class CertsIssueCommand extends AgentCommand {
         out().println(
                         renew
                                 ? "Restart the clients that do not reload these files."
-                                : hint("Renew it before then: node-agent certs issue") + " --renew --dir "
+                                : "Renew it before then: " + suggest("certs issue") + " --renew --dir "
                                         + Suggestion.quoted(directory.toString()));
     }
 }

@@ -74,9 +74,9 @@ public final class LeaveCommand extends AgentCommand {
                             cluster.clusterId(),
                             folder.root().toString()));
         } else if (global.output != OutputForm.QUIET) {
-            out().println(hint(self.name() + " left cluster " + LeafIdentity.shortId(cluster.clusterId())
-                    + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>"
-                    + global.dataDirOption()));
+            out().println(self.name() + " left cluster " + LeafIdentity.shortId(cluster.clusterId())
+                    + ". Its data remains in " + folder.root() + "; to join again: "
+                    + suggest("join", "--reset <token>"));
         }
     }
 }

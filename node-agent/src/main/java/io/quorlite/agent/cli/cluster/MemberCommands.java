@@ -53,7 +53,7 @@ public final class MemberCommands {
             if (global.output.isMachine()) {
                 printResult("MemberChange", result);
             } else if (global.output != OutputForm.QUIET) {
-                out().println(hint(sentence));
+                out().println(sentence);
             }
         }
     }
@@ -126,7 +126,7 @@ public final class MemberCommands {
                 auto
                         ? result.name() + " is unpinned; the cluster assigns its role automatically"
                         : result.name() + " is now " + role
-                                + " and is pinned to that role. To unpin it: node-agent promote --auto "
+                                + " and is pinned to that role. To unpin it: " + command.suggest("promote") + " --auto "
                                 + result.name());
         return ExitCode.OK;
     }
@@ -208,11 +208,11 @@ public final class MemberCommands {
             show(
                     result,
                     result.state().equals("drained")
-                            ? result.name() + " is drained: it is neither leader nor voter. Undo: node-agent undrain "
-                                    + result.name()
+                            ? result.name() + " is drained: it is neither leader nor voter. Undo: " + suggest("undrain")
+                                    + " " + result.name()
                             : result.name()
                                     + " is draining: it stops being leader or voter as soon as that is safe. Check the"
-                                    + " progress: node-agent status");
+                                    + " progress: " + suggest("status"));
             return ExitCode.OK;
         }
     }

@@ -179,7 +179,7 @@ public final class UpgradeCommand extends AgentCommand {
                     out().println(next(upgradeStatus, global));
                 }
             } catch (AgentException error) {
-                out().println(hint("To see the other nodes' versions: node-agent upgrade"));
+                out().println("To see the other nodes' versions: " + suggest("upgrade"));
             }
         }
     }

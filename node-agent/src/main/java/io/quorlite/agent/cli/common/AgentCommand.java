@@ -52,10 +52,12 @@ public abstract class AgentCommand implements Callable<Integer> {
         return true;
     }
 
-    /**
-     * Returns {@code text} with each suggested command adapted to the user's command line: the command gets the program
-     * name that the user typed, and options such as {@code --data-dir} or {@code --endpoint}.
-     */
+    /** Returns a command line to suggest, which addresses the same node as this command; see {@link SuggestedCommands#of}. */
+    public String suggest(String command, String... arguments) {
+        return SuggestedCommands.of(global, command, arguments);
+    }
+
+    /** Adapts the commands in an error or a warning to the user's command line. For other output, use {@link #suggest}. */
     public String hint(String text) {
         return SuggestedCommands.withNodeOptions(text, global, false);
     }

@@ -11,7 +11,6 @@ import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
 import io.quorlite.node.internal.data.backup.continuous.RecoveryTime;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.Sizes;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -179,10 +178,10 @@ public final class StatusTable {
     }
 
     /** Returns the advice on how to reach high availability, to print after {@link #whyNotHighlyAvailable}. */
-    public static String availabilityAdvice(ClusterStatus status, Path dataDirectory) {
+    public static String availabilityAdvice(ClusterStatus status, String statusCommand) {
         boolean tooFew = status.quorum().voters() < 3
                 && status.quorum().healthy() == status.quorum().voters();
-        return tooFew ? "Add one more node." : "See: node-agent status --data-dir " + dataDirectory;
+        return tooFew ? "Add one more node." : "See: " + statusCommand;
     }
 
     private static String members(ClusterStatus status, boolean wide, Instant now) {

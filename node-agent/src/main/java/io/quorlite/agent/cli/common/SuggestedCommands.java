@@ -1,17 +1,20 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.agent.cli.NodeAgent;
 import io.quorlite.node.internal.support.error.Suggestion;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts each {@code node-agent} command that an error or hint suggests to the user's command line. The command gets
- * the name that the user typed, and the user's {@code --data-dir} or {@code --endpoint}, so that it addresses the same
- * node. Commands that {@link Suggestion} marks as meant for another host get only the name. Does no I/O.
+ * Writes the commands that the program suggests. A command gets the name that the user typed, and the user's
+ * {@code --data-dir} or {@code --endpoint}, so that it addresses the same node.
+ *
+ * <p>The program's own output builds each command with {@link #of}. Errors and warnings are plain strings, which also
+ * come from older nodes, so {@link #withNodeOptions} has to find the commands in them. Does no I/O.
  */
 public final class SuggestedCommands {
     /** The program's name in the source of all messages, and in machine-readable output. */
@@ -21,6 +24,9 @@ public final class SuggestedCommands {
     private static final Pattern COMMAND = Pattern.compile(
             "(?<![\\w/.=-])node-agent (?!node-agent)"
                     + "((?:(?:sql token|token|certs|config|recover|backup|quota|upgrade|events|kv|monitoring) )?[a-z][a-z-]*+)(?![\\w/])");
+
+    /** Matches a quoted name or value. An apostrophe within a word neither starts nor ends the quote. */
+    private static final Pattern QUOTED = Pattern.compile("(?<!\\w)(['\"]).*?\\1(?!\\w)");
 
     private static final Pattern REST_OF_COMMAND = Pattern.compile("^[^;\\n]*?(?= node-agent |;|\\n|$)");
 
@@ -40,6 +46,13 @@ public final class SuggestedCommands {
             "install",
             "uninstall");
 
+    /** All other commands. */
+    private static final Set<String> NOT_LOCAL =
+            Set.of(("demo add-node token members remove-node drain undrain move-leader promote demote weight "
+                            + "certs upgrade status top ui monitoring inspect kv sql quota events compact defrag backup "
+                            + "restore import export completion docs version warm-up help")
+                    .split(" ", -1));
+
     private static final Set<String> NODE_INDEPENDENT = Set.of(
             "version",
             "help",
@@ -57,9 +70,35 @@ public final class SuggestedCommands {
         return System.getProperty("node.agent.name", PROGRAM); // set by the launcher script
     }
 
+    private static String name(GlobalOptions options) {
+        return options.output.isMachine() ? PROGRAM : typedName();
+    }
+
+    public static boolean isCommand(String word) {
+        return LOCAL.contains(word) || NOT_LOCAL.contains(word);
+    }
+
     /**
-     * Returns {@code text} with each command that it suggests adapted to the user's command line. The caller must not
-     * pass stored data, such as values or rows. Words that the text quotes from the command line stay unchanged.
+     * Returns a command line that addresses the same node as the user's.
+     *
+     * @param command the command and its subcommand, such as {@code certs status}
+     * @param arguments copied unchanged; the caller quotes them for the shell
+     */
+    static String of(GlobalOptions options, String command, String... arguments) {
+        boolean local = LOCAL.contains(command.split(" ", 2)[0]) || NODE_INDEPENDENT.contains(command);
+        return name(options) + " " + command + (local ? "" : endpointOptions(options))
+                + (arguments.length == 0 ? "" : " " + String.join(" ", arguments)) + options.dataDirOption();
+    }
+
+    /** Returns a command line for another host, which gets none of the user's options. */
+    public static String on(String host, String arguments) {
+        return Suggestion.on(host, typedName(), arguments);
+    }
+
+    /**
+     * Returns an error or a warning with each command that it suggests adapted to the user's command line. Quoted text
+     * and words from the command line stay unchanged. Commands that {@link Suggestion} marks for another host get only
+     * the name. The caller must not pass stored data, such as values or rows.
      *
      * @param joining whether the message comes from {@code join}; this host then has no node yet, so suggested
      *     commands that query a node are meant for other hosts and are left unchanged
@@ -68,11 +107,15 @@ public final class SuggestedCommands {
         if (!text.contains(PROGRAM + " ")) {
             return text;
         }
-        String name = options.output.isMachine() ? PROGRAM : typedName();
+        String name = name(options);
+        List<MatchResult> quotes = QUOTED.matcher(text).results().toList();
         return COMMAND.matcher(text).replaceAll(command -> {
             String words = command.group(1);
             String first = words.replaceFirst(" .*", "");
-            if (!NodeAgent.isCommand(first) || options.arguments.stream().anyMatch(a -> a.contains(command.group()))) {
+            if (!isCommand(first)
+                    || quotes.stream()
+                            .anyMatch(quote -> quote.start() < command.start() && command.start() < quote.end())
+                    || options.arguments.stream().anyMatch(a -> a.contains(command.group()))) {
                 return command.group();
             }
             boolean local = LOCAL.contains(first);
@@ -98,14 +141,14 @@ public final class SuggestedCommands {
         if (rest.contains("--endpoint ") || (hasDirectory && !hasUsersDirectory)) {
             return "";
         }
-        StringBuilder text = new StringBuilder();
-        if (!local && options.endpoint != null) {
-            text.append(" --endpoint ").append(Suggestion.quoted(options.endpoint));
-            text.append(file("--cacert", options.caCertificate))
-                    .append(file("--cert", options.certificate))
-                    .append(file("--key", options.key));
-        }
-        return text + (hasDirectory ? "" : options.dataDirOption());
+        return (local ? "" : endpointOptions(options)) + (hasDirectory ? "" : options.dataDirOption());
+    }
+
+    private static String endpointOptions(GlobalOptions options) {
+        return options.endpoint == null
+                ? ""
+                : " --endpoint " + Suggestion.quoted(options.endpoint) + file("--cacert", options.caCertificate)
+                        + file("--cert", options.certificate) + file("--key", options.key);
     }
 
     private static String file(String option, @Nullable Path file) {

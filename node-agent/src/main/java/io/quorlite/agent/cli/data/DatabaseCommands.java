@@ -75,8 +75,8 @@ public final class DatabaseCommands {
          * may have meant to open a database called "list".
          */
         private void sayHowToOpen(String name) {
-            err().println(hint("To open the database " + name + ":  node-agent sql "
-                    + SqlCommand.openArguments(this, name) + global.dataDirOption()));
+            err().println("To open the database " + name + ":  "
+                    + suggest("sql", SqlCommand.openArguments(this, name)));
             err().flush();
         }
     }
@@ -131,8 +131,7 @@ public final class DatabaseCommands {
                 lines.done("copied", summary(tables) + " to the database " + name);
                 transfer.compare();
                 lines.done("compared", summary(tables) + ": identical");
-                lines.say(hint(
-                        "To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption()));
+                lines.say("To use it:  " + suggest("sql", SqlCommand.openArguments(this, name)));
                 lines.result("DatabaseImport", new Imported(name, tables));
                 return ExitCode.OK;
             } catch (AgentException e) {

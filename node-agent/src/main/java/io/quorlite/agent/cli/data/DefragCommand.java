@@ -42,8 +42,8 @@ public final class DefragCommand extends AgentCommand {
         boolean complete = members.stream().allMatch(Member::complete);
         progress.result("Defragmentation", new Result(complete, members));
         if (!complete) {
-            progress.say(hint("Defragmentation is incomplete. Run the command again to resume. To see which nodes are"
-                    + " down: node-agent status"));
+            progress.say("Defragmentation is incomplete. Run the command again to resume. To see which nodes are"
+                    + " down: " + suggest("status"));
         }
         return complete ? ExitCode.OK : ExitCode.DEGRADED;
     }

@@ -126,7 +126,7 @@ public final class EventsCommand extends GroupCommand {
                 if (dryRun) {
                     events.all.stream().limit(KEYS_SHOWN_MAX).forEach(event -> out().println("  " + text(event.key())));
                 } else {
-                    out().println(hint("The next compaction frees their space. To compact now: node-agent compact"));
+                    out().println("The next compaction frees their space. To compact now: " + suggest("compact"));
                 }
             }
         }

@@ -47,7 +47,7 @@ public final class SqlCommand extends AgentCommand {
             names = "--database",
             paramLabel = "NAME",
             description = "The database to open. Use this option if its name is also a sub-command: list, import,"
-                    + " export or drop.")
+                    + " export, drop or token.")
     @Nullable String database;
 
     @Option(names = "--create", description = "Create the database if it does not exist.")

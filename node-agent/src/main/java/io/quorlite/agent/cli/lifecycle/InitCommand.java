@@ -99,13 +99,12 @@ public final class InitCommand extends AgentCommand {
 
         progress.done("node " + status.name() + " started", "etcd API " + String.join(", ", urls));
         String id = LeafIdentity.shortId(status.clusterId());
-        progress.say(hint(String.format(
+        progress.say(String.format(
                 Locale.ROOT,
-                "Cluster %s is ready in %.1f s.  HA: no (1 node, tolerates 0 failures). Add two more: node-agent"
-                        + " add-node%s",
+                "Cluster %s is ready in %.1f s.  HA: no (1 node, tolerates 0 failures). Add two more: %s",
                 id,
                 seconds,
-                global.dataDirOption())));
+                suggest("add-node")));
         progress.say("Point kube-apiserver at:  --etcd-servers=" + socket);
         progress.lastStep(
                 "NewCluster",

@@ -1,5 +1,4 @@
 package io.quorlite.agent.cli.lifecycle;
-import io.quorlite.internal.membership.Feature;
 
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -7,6 +6,7 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.node.lifecycle.JoiningNode;
 import io.quorlite.agent.support.progress.ExitHook;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
@@ -153,8 +153,8 @@ public final class JoinCommand extends AgentCommand {
         if (replaces) {
             Path aside = OldData.replace(folder, staging);
             progress.done("old data moved", "to " + aside);
-            progress.say(hint("  to restore the old data: node-agent reset --force" + global.dataDirOption() + ", then "
-                    + OldData.undoCommand(folder, aside)));
+            progress.say("  to restore the old data: " + suggest("reset", "--force") + ", then "
+                    + OldData.undoCommand(folder, aside));
         }
         if (noStart) {
             return ExitCode.OK;
@@ -163,9 +163,8 @@ public final class JoinCommand extends AgentCommand {
                 new JoiningNode(folder, AdminClients.asNode(folder), progress, deadlineNanos, !global.hasTimeout());
         node.start();
         if (wait == Wait.NONE) {
-            progress.say(hint(setup.name()
-                    + " has started and continues to join in the background; check the progress: node-agent status"
-                    + global.dataDirOption()));
+            progress.say(setup.name() + " has started and continues to join in the background; check the progress: "
+                    + suggest("status"));
             progress.lastStep("JoinUnderWay", new Started(setup.name()));
             return ExitCode.OK;
         }
@@ -199,18 +198,17 @@ public final class JoinCommand extends AgentCommand {
     private void warnIfArbitersAreUnsupported(NodeSetup setup, JoinAdmission grant) {
         if (setup.node().arbiter()
                 && !Feature.LEADER_PLACEMENT.isIn(Release.of(grant.version()).orElse(Release.THIS))) {
-            err().println(hint("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "
+            err().println("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "
                     + setup.name()
-                    + " is an ordinary member until you upgrade every node and run: node-agent upgrade finalize"));
+                    + " is an ordinary member until you upgrade every node and run: " + suggest("upgrade finalize"));
         }
     }
 
     /** Tells the user that Ctrl-C has ended only the command, and that the node continues to join. */
     private void sayDetached(ProgressLines progress, DataFolder folder) {
         progress.endLine();
-        err().println(hint(
-                "The node continues to join in the background. Check the progress: node-agent status --data-dir "
-                        + folder.root() + "; to wait for it again, repeat the join command"));
+        err().println("The node continues to join in the background. Check the progress: " + suggest("status")
+                + "; to wait for it again, repeat the join command");
         err().flush();
     }
 
@@ -223,7 +221,7 @@ public final class JoinCommand extends AgentCommand {
                 ? "HA: yes (tolerates " + cluster.faultTolerance()
                         + (cluster.faultTolerance() == 1 ? " failure)" : " failures)")
                 : "HA: no (" + StatusTable.whyNotHighlyAvailable(cluster) + "). "
-                        + hint(StatusTable.availabilityAdvice(cluster, folder().root()));
+                        + StatusTable.availabilityAdvice(cluster, suggest("status"));
         progress.say(String.format(
                 Locale.ROOT,
                 "%s joined cluster %s in %.1f s.  %s",

@@ -89,9 +89,8 @@ public final class ServiceCommands {
                 file.enable().forEach(command -> out().println("# then: " + String.join(" ", command)));
                 return ExitCode.OK;
             }
-            out().println(hint(
-                    "installed " + file.path() + "; the service starts at boot. Start it now: node-agent start"
-                            + (global.dataDirectory == null ? "" : " --data-dir " + folder.root())));
+            out().println("installed " + file.path() + "; the service starts at boot. Start it now: "
+                    + suggest("start"));
             return ExitCode.OK;
         }
 

@@ -85,7 +85,9 @@ class SuggestedCommandsTest {
                 "cannot read /srv/node-agent status",
                 "the prefix my-node-agent backup is full",
                 "the key node-agent status/a",
-                "so node-agent cannot start it"
+                "so node-agent cannot start it",
+                "user 'bob's node-agent status' has no role",
+                "the key \"run node-agent stop\" changed"
             })
     void leavesPathsKeysAndProseUnchanged(String text) {
         System.setProperty(NAME, "quorlite");
@@ -102,6 +104,19 @@ class SuggestedCommandsTest {
         assertThat(SuggestedCommands.withNodeOptions(
                         "no key 'node-agent status'; see: node-agent kv list", options, false))
                 .isEqualTo("no key 'node-agent status'; see: quorlite kv list");
+    }
+
+    @Test
+    void builtCommandKeepsItsArgumentsAndSelectsTheUsersNode() {
+        System.setProperty(NAME, "quorlite");
+        GlobalOptions options = new GlobalOptions();
+        options.dataDirectory = Path.of("/my node-agent stop");
+        options.endpoint = "https://n2:2382";
+
+        assertThat(SuggestedCommands.of(options, "kv get", "'node-agent status'"))
+                .isEqualTo(
+                        "quorlite kv get --endpoint https://n2:2382 'node-agent status' --data-dir '/my node-agent stop'");
+        assertThat(SuggestedCommands.of(options, "start")).isEqualTo("quorlite start --data-dir '/my node-agent stop'");
     }
 
     @Test

@@ -23,7 +23,12 @@ public final class Suggestion {
      * @param arguments the command line after {@code node-agent}
      */
     public static String on(String host, String arguments) {
-        return "[on " + host + MARK_END + "node-agent " + arguments;
+        return on(host, "node-agent", arguments);
+    }
+
+    /** Returns a command for another host, with the program name that the user typed. */
+    public static String on(String host, String program, String arguments) {
+        return "[on " + host + MARK_END + program + " " + arguments;
     }
 
     /**
