@@ -358,10 +358,11 @@
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>
       <modules>
-        <module>format.xml</module>
-        <module>test-support</module>
+        <!-- a module without a folder: Spotless checks only files below its own POM -->
+        <module>format-pom.xml</module>
+        <module>testing/test-support</module>
         <module>jepsen-style-tests</module>
-        <module>system-tests</module>
+        <module>testing/system-tests</module>
         <module>benchmarks</module>
       </modules>
     </profile>

@@ -60,7 +60,7 @@ jobs:
           echo /usr/lib/jvm/java-17-openjdk-amd64/bin >>"$GITHUB_PATH"
 
       - name: Install micromamba
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -80,18 +80,17 @@ jobs:
 
       - name: Upload the failure logs
         if: failure() || cancelled()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: failure-logs-${{ matrix.job }}-${{ github.run_attempt }}
           retention-days: 14
           path: |
-            */target/test-failures/
-            */target/surefire-reports*/
-            target/newest-jdk-tests/*/target/test-failures/
+            **/target/test-failures/
+            **/target/surefire-reports*/
             jepsen-style-tests/target/faults/**/*.html
             jepsen-style-tests/target/faults/**/*.json*
             jepsen-style-tests/target/faults/**/logs/
-            system-tests/target/evidence/
+            testing/system-tests/target/evidence/
             target/*/build.log
             target/former/*/build.log
             target/hunt/*/*.log

@@ -60,7 +60,7 @@ jobs:
         run: HOME=/root dist/bin/release
 
       # Stored before the tests, so that the programs that they download cannot change the files.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: target/release
@@ -68,7 +68,7 @@ jobs:
           if-no-files-found: error
 
       - name: Install micromamba, which supplies Helm
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -86,7 +86,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: release
 

@@ -1,6 +1,7 @@
 package io.quorlite.etcd.reference;
 
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Repository;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -56,7 +57,7 @@ public final class RealEtcd implements AutoCloseable {
         if (named != null) {
             folders.add(Path.of(named));
         }
-        folders.add(Path.of("../target/etcd/usr/bin").toAbsolutePath().normalize());
+        folders.add(Repository.ROOT.resolve("target/etcd/usr/bin"));
         Stream.of(System.getenv("PATH").split(":")).map(Path::of).forEach(folders::add);
         return folders.stream().filter(RealEtcd::isNewEnough).findFirst();
     }

@@ -1,0 +1,106 @@
+package io.quorlite.systemtests.docs;
+import static io.quorlite.testing.Repository.ROOT;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorlite.systemtests.fixture.Launcher;
+import io.quorlite.systemtests.fixture.PrivateShell;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands in the README and the manual, in order, and compares their output with the pages. */
+@RealTime
+@Full
+class DocsTest {
+    private static final Path ETCD = ROOT.resolve("target/etcd/usr/bin");
+
+    /** The pages that continue with the README's cluster. Each depends on the state that the previous page leaves. */
+    private static final List<String> LATER_PAGES = List.of(
+            "operations/recovery.md",
+            "operations/troubleshooting.md",
+            "reference/configuration.md",
+            "operations/backup.md",
+            "guides/sql.md",
+            "guides/sql-over-keys.md",
+            "operations/partial-restore.md",
+            "operations/continuous-backup.md");
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void readmeAndManualCommandsPrintTheDocumentedOutput() throws Exception {
+        assumeTrue(PrivateShell.isAllowed(), "no network of its own (unshare, ip) for this user");
+        Files.createSymbolicLink(
+                folder.resolve("node-agent"), ROOT.resolve("node-agent")); // the pages assume a clone of the repository
+        try (PrivateShell shell =
+                new PrivateShell(folder, List.of(Launcher.path().getParent(), ETCD))) {
+            PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
+            assertThat(reader.follow(ROOT.resolve("README.md"))).isGreaterThan(10);
+            reader.follow(ROOT.resolve("docs/operations/security.md"));
+
+            for (String name : List.of("n2", "n3")) {
+                shell.run("node-agent stop --data-dir " + name);
+                shell.run("node-agent recover inspect -o json --data-dir " + name + " >" + name + ".json");
+            }
+            shell.run("node-agent stop --data-dir n1; export NODE_AGENT_DATA_DIR=$PWD/n1");
+            for (String page : LATER_PAGES) {
+                reader.follow(ROOT.resolve("docs").resolve(page));
+            }
+            assertThat(reader.differences()).isEmpty();
+        }
+    }
+
+    @Test
+    void tutorialPrintsTheDocumentedOutput() throws Exception {
+        assumeTrue(PrivateShell.isAllowed(), "no network of its own (unshare, ip) for this user");
+        try (PrivateShell shell =
+                new PrivateShell(folder, List.of(Launcher.path().getParent(), ETCD))) {
+            PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
+            assertThat(reader.follow(ROOT.resolve("docs/getting-started/tutorial.md")))
+                    .isGreaterThan(10);
+            assertThat(reader.differences()).isEmpty();
+        }
+    }
+
+    @Test
+    void allHostsAreGoneRebuildsTheClusterAndItsBackup() throws Exception {
+        assumeTrue(PrivateShell.isAllowed(), "no network of its own (unshare, ip) for this user");
+        try (PrivateShell shell =
+                new PrivateShell(folder, List.of(Launcher.path().getParent(), ETCD))) {
+            for (String command : List.of(
+                    "mkdir backups; echo correct horse battery staple >passphrase",
+                    "node-agent init --data-dir lost --name old --advertise 127.0.0.11",
+                    "node-agent config set --data-dir lost backup.continuous.target=$PWD/backups backup.passphraseFile=$PWD/passphrase"
+                            + " backup.includeCa=true backup.continuous.interval=1s",
+                    "node-agent sql --data-dir lost --create shop -c 'CREATE TABLE item AS SELECT 4711 AS id'",
+                    "node-agent backup drill --data-dir lost",
+                    "node-agent stop --data-dir lost && rm -r lost")) {
+                PrivateShell.Ended ended = shell.run(command);
+                assertThat(ended.exitCode())
+                        .as("%s: %s", command, ended.printed())
+                        .isZero();
+            }
+            PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
+            assertThat(reader.follow(ROOT.resolve("docs/operations/all-hosts-gone.md")))
+                    .isEqualTo(5);
+            assertThat(reader.differences()).isEmpty();
+            assertThat(String.join(
+                            "\n",
+                            shell.run("node-agent sql --data-dir n3 shop -c 'SELECT id FROM item'")
+                                    .printed()))
+                    .contains("4711");
+            assertThat(String.join(
+                            "\n",
+                            shell.run("node-agent status --data-dir n2 -o json").printed()))
+                    .containsPattern("backup.continuous.interval\": ?\"1s")
+                    .doesNotContain("W-CONTINUOUS");
+        }
+    }
+}
