@@ -1,25 +1,16 @@
-# The manual as a static site; .ci/build-site builds it. docs/site/hooks.py takes the navigation from docs/README.md.
+# The Zensical configuration of the manual's site. prepare.py copies it to target, with the navigation from docs/README.md.
 site_name: Quorlite
-docs_dir: docs
-site_dir: target/site
+docs_dir: site-source
+site_dir: site
 use_directory_urls: false
-exclude_docs: |
-  /site/
-  !/site/style.css
-not_in_nav: |
-  /adr/0*.md
-hooks: [docs/site/hooks.py]
 extra_css: [site/style.css]
 
-strict: true
 validation:
-  omitted_files: warn
-  absolute_links: warn
-  unrecognized_links: warn
-  anchors: warn
+  invalid_links: true
+  invalid_link_anchors: true
 
 theme:
-  name: material
+  variant: classic
   font: false # the default fonts come from another host
   features: [content.code.copy, navigation.footer, search.highlight]
   palette:

@@ -1,19 +1,19 @@
-"""MkDocs hooks that build the site from Markdown that is written for reading in the repository.
+"""Writes the input of the site generator to target, from Markdown that is written for reading in the repository.
 
 The project has no public address, so a link that leaves docs/ cannot point to a source browser. The site instead includes each linked
-file below repository/, and MkDocs checks the links and anchors of those files like all others.
+file below repository/, and the generator checks the links and anchors of those files like all others.
 """
 
-import logging
+import json
 import os
 import re
+import shutil
+import sys
 from pathlib import Path
-
-from mkdocs.config.defaults import MkDocsConfig
-from mkdocs.structure.files import File, Files, InclusionLevel
 
 DOCS = Path(__file__).resolve().parents[1]
 ROOT = DOCS.parent
+SOURCE = ROOT / "target" / "site-source"
 IMAGES = (".png", ".svg")
 
 FENCED_BLOCK = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)
@@ -22,40 +22,43 @@ CODE_SPAN = re.compile(r"`[^`\n]+`")
 LOCAL_LINK = re.compile(CODE_SPAN.pattern + r"|\[(?P<text>[^\[\]]*)\]\((?P<path>[^):#\s]+)(?P<anchor>#[^)\s]*)?\)")
 LIST_ITEM = re.compile(r"^(-|\d+\.) .*\n(?:\n* {2}.*\n)*", re.MULTILINE)
 
-log = logging.getLogger("mkdocs.hooks")
+problems: list[str] = []
 
 
-def on_config(config: MkDocsConfig) -> None:
+def navigation() -> list[object]:
     """Builds the navigation from the index: a section for each heading, and a page for each table row."""
-    config.nav = [{"Manual": "README.md"}]
+    sections: list[object] = [{"Manual": "README.md"}]
+    unlisted = set(DOCS.glob("*/*.md")) - set(DOCS.glob("adr/0*.md"))
     for section in (DOCS / "README.md").read_text("utf-8").split("\n## ")[1:]:
-        rows = re.findall(r"^\| \[(.+?)\]\((.+?)\)", section, re.MULTILINE)
-        config.nav.append({section.partition("\n")[0]: [{title: site_path((DOCS / path).resolve())} for title, path in rows]})
+        rows = {title: (DOCS / path).resolve() for title, path in re.findall(r"^\| \[(.+?)\]\((.+?)\)", section, re.MULTILINE)}
+        unlisted -= set(rows.values())
+        sections.append({section.partition("\n")[0]: [{title: site_path(page)} for title, page in rows.items()]})
+    problems.extend(f"docs/README.md does not list {page.relative_to(ROOT)}" for page in sorted(unlisted))
+    return sections
 
 
-def on_files(files: Files, config: MkDocsConfig) -> None:
-    """Converts every page, and adds the files outside docs/ that the pages link to, directly or through other such files."""
-    pending = [DOCS / page.src_uri for page in files.documentation_pages()]
+def write_pages() -> None:
+    """Converts every page, and the files that the pages link to, directly or through other such files."""
+    pending = [DOCS / "site" / "style.css", *DOCS.glob("*.md"), *DOCS.glob("*/*.md")]
     seen = set(pending)
     while pending:
         source = pending.pop()
-        linked: set[Path] = set()
-        if source.suffix in IMAGES:
-            files.append(File.generated(config, site_path(source), abs_src_path=str(source)))
+        target = SOURCE / site_path(source)
+        target.parent.mkdir(parents=True, exist_ok=True)
+        if target.suffix != ".md":
+            shutil.copyfile(source, target)
             continue
+        linked: set[Path] = set()
         markdown = convert(source, linked) if source.suffix == ".md" else listing(source)
-        page = files.get_file_from_path(site_path(source))
-        if page is None:
-            page = File.generated(config, site_path(source), content="", inclusion=InclusionLevel.NOT_IN_NAV)
-            files.append(page)
+        if not source.is_relative_to(DOCS):
             markdown = "---\nsearch: {exclude: true}\n---\n" + markdown  # a search should find the manual, not the design pages
-        page.content_string = markdown
+        target.write_text(markdown, "utf-8")
         pending.extend(sorted(linked - seen))
         seen |= linked
 
 
 def site_path(source: Path) -> str:
-    """Returns the path that MkDocs knows a file of the repository by."""
+    """Returns the path of a file of the repository in the generator's input."""
     if source.is_relative_to(DOCS):
         return source.relative_to(DOCS).as_posix()
     # Web servers often hide directories whose names start with a dot.
@@ -69,19 +72,18 @@ def listing(source: Path) -> str:
 
 
 def convert(source: Path, linked: set[Path]) -> str:
-    """Returns a page with its links and syntax adapted to the site, and adds its targets outside docs/ to `linked`."""
+    """Returns a page with its links and syntax adapted to the site, and adds its targets to `linked`."""
 
     def replace(link: re.Match[str]) -> str:
         if link["path"] is None:
             return link[0]
         target = (source.parent / link["path"]).resolve()
         if not target.exists() or not target.is_relative_to(ROOT):
-            log.warning("%s links to %s, which is not in the repository", source.relative_to(ROOT), link["path"])
+            problems.append(f"{source.relative_to(ROOT)} links to {link['path']}, which is not in the repository")
             return link["text"]
         if target.is_dir():
             return link["text"]  # the site has no directory listings
-        if not target.is_relative_to(DOCS):
-            linked.add(target)
+        linked.add(target)
         path = os.path.relpath(site_path(target), os.path.dirname(site_path(source)) or ".")
         return f"[{link['text']}]({path}{link['anchor'] or ''})"
 
@@ -99,3 +101,11 @@ def indent_item(item: re.Match[str]) -> str:
 def unescape_pipes(text: str) -> str:
     """Removes the backslash that GitHub needs before a pipe in a table's code span, because Python-Markdown would show it."""
     return re.sub(r"(?m)^\|.*", lambda row: CODE_SPAN.sub(lambda code: code[0].replace("\\|", "|"), row[0]), text)
+
+
+if __name__ == "__main__":
+    shutil.rmtree(SOURCE, ignore_errors=True)
+    write_pages()
+    config = (DOCS / "site" / "config.yml").read_text("utf-8")
+    (SOURCE.parent / "site.yml").write_text(f"{config}\nnav: {json.dumps(navigation())}\n", "utf-8")
+    sys.exit("\n".join(problems) or None)
