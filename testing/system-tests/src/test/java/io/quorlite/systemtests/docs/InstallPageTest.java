@@ -1,6 +1,6 @@
 package io.quorlite.systemtests.docs;
-import static io.quorlite.testing.Repository.ROOT;
 
+import static io.quorlite.testing.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -70,6 +70,7 @@ class InstallPageTest {
             assertThat(reader.follow(ROOT.resolve("docs/getting-started/install.md")))
                     .isGreaterThan(5);
             assertThat(reader.differences()).isEmpty();
+            growsToThreeNodes(shell);
             usesItsCaches(shell, "run --help");
             usesItsCaches(shell, "version");
             PrivateShell.Ended small =
@@ -77,6 +78,23 @@ class InstallPageTest {
             assertThat(small.exitCode()).as(String.join("\n", small.printed())).isZero();
         }
         assertThat(folder.resolve("tmp")).doesNotExist();
+    }
+
+    /** Asserts that two nodes can join the guide's node, and receive its key. */
+    private static void growsToThreeNodes(PrivateShell shell) throws Exception {
+        String join = "node-agent join $(node-agent add-node --data-dir n1 -o quiet)";
+        for (String command : List.of(
+                "node-agent start --data-dir n1",
+                join + " --data-dir n2 --name n2 --advertise 127.0.0.12",
+                join + " --data-dir n3 --name n3 --advertise 127.0.0.13",
+                "test \"$(node-agent kv get greeting --data-dir n3)\" = hello",
+                "node-agent status --wait ha --data-dir n3",
+                "node-agent stop --data-dir n3",
+                "node-agent stop --data-dir n2",
+                "node-agent stop --data-dir n1")) {
+            PrivateShell.Ended ended = shell.run(command);
+            assertThat(ended.exitCode()).as("%s: %s", command, ended.printed()).isZero();
+        }
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.quorlite.systemtests.docs;
-import static io.quorlite.testing.Repository.ROOT;
 
+import static io.quorlite.testing.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -50,7 +50,7 @@ class ReleaseFolderDocsIT {
             assertThat(printed(shell, "readlink -f \"$(command -v node-agent)\""))
                     .isEqualTo(installed + "/bin/node-agent");
 
-            printed(shell, "rm -r n1 n2 n3");
+            printed(shell, "rm -r n1");
             assertThat(reader.follow(ROOT.resolve("docs/getting-started/tutorial.md")))
                     .isGreaterThan(10);
             assertThat(reader.differences()).isEmpty();
