@@ -1,4 +1,4 @@
-# Three Quorlite nodes on one host. See ../container.md.
+# Three Quorlite nodes on one host. See ../guides/container.md.
 # The nodes use plain HTTP without authentication, so their client ports are published on the loopback address only.
 name: quorlite
 

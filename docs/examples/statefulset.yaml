@@ -1,4 +1,4 @@
-# Three Quorlite nodes in Kubernetes. See ../container.md.
+# Three Quorlite nodes in Kubernetes. See ../guides/container.md.
 # The nodes use plain HTTP without authentication. Only the NetworkPolicy restricts access, and only if the network plugin enforces it.
 apiVersion: v1
 kind: Service

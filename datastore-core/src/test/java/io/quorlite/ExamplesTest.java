@@ -67,8 +67,7 @@ class ExamplesTest {
                 "src/main/java/io/quorlite/datastore/Datastore.java",
                 "src/main/java/io/quorlite/locks/package-info.java",
                 "../README.md",
-                "../docs/guides/embedding.md",
-                "../docs/guides/locks.md"
+                "../docs/guides/embedding.md"
             })
     void compilesAndRuns(Path page) throws Exception {
         Pattern examples = page.toString().endsWith(".md") ? IN_MARKDOWN : IN_JAVADOC;
@@ -76,6 +75,7 @@ class ExamplesTest {
                 .results()
                 .map(ExamplesTest::code)
                 .filter(example -> !example.contains("@Test")) // datastore-testkit runs these
+                .filter(example -> !example.contains("QuorliteNode")) // not in this module
                 .collect(Collectors.joining("\n"));
         Path source = Files.writeString(temp.resolve(CLASS + ".java"), FRAME.replace("CODE", code));
         assertThat(compile(source)).isEmpty();

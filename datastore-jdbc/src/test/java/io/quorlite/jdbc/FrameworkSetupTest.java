@@ -19,7 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Tests the configuration lines in docs/guides/sql-frameworks.md for frameworks that do not recognize the URL. */
+/** Tests the configuration lines in docs/guides/sql-clients.md for frameworks that do not recognize the URL. */
 class FrameworkSetupTest {
     @TempDir
     Path temp;

@@ -176,8 +176,8 @@ class ChangeNotificationsTest {
             run(
                     sql,
                     "CREATE TABLE sale(id)",
-                    Files.readString(Path.of("../docs/guides/sql-changes.md"))
-                            .replaceFirst("(?s).*```sql(.*?)```.*", "$1"),
+                    Files.readString(Path.of("../docs/guides/sql.md"))
+                            .replaceFirst("(?s).*```sql\n(CREATE TABLE outbox.*?)```.*", "$1"),
                     "INSERT INTO sale VALUES (1)");
             Consumer<String> deliver = delivered::add;
             FutureTask<?> consumer = new FutureTask<>(() -> loader.loadClass("Outbox")

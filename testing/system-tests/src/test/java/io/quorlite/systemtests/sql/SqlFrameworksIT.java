@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the examples of {@code docs/guides/sql-frameworks.md} with the real frameworks, on three nodes. Each test has a new database {@code shop}. */
+/** Runs the examples of {@code docs/guides/sql-clients.md} with the real frameworks, on three nodes. Each test has a new database {@code shop}. */
 @RealTime
 @SafetyVerdict
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

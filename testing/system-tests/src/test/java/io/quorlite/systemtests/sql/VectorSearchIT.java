@@ -1,6 +1,6 @@
 package io.quorlite.systemtests.sql;
-import static io.quorlite.testing.Repository.ROOT;
 
+import static io.quorlite.testing.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -88,8 +88,8 @@ class VectorSearchIT {
                     "--create",
                     "shop",
                     "-c",
-                    Files.readString(ROOT.resolve("docs/guides/sql-extensions.md"))
-                                    .replaceFirst("(?s).*```sql(.*?)```.*", "$1")
+                    Files.readString(ROOT.resolve("docs/guides/sql.md"))
+                                    .replaceFirst("(?s).*```sql\n(CREATE VIRTUAL TABLE.*?)```.*", "$1")
                             + "DELETE FROM item");
             assertThat(first.run("sql", "shop", "-c", "SELECT load_extension('vec0')")
                             .all())
