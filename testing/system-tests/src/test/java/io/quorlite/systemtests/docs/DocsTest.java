@@ -1,6 +1,6 @@
 package io.quorlite.systemtests.docs;
-import static io.quorlite.testing.Repository.ROOT;
 
+import static io.quorlite.testing.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -19,17 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Full
 class DocsTest {
     private static final Path ETCD = ROOT.resolve("target/etcd/usr/bin");
+    private static final Path BACKUP = ROOT.resolve("docs/operations/backup.md");
+    private static final Path RESTORE = ROOT.resolve("docs/operations/restore.md");
 
-    /** The pages that continue with the README's cluster. Each depends on the state that the previous page leaves. */
-    private static final List<String> LATER_PAGES = List.of(
-            "operations/recovery.md",
-            "operations/troubleshooting.md",
-            "reference/configuration.md",
-            "operations/backup.md",
-            "guides/sql.md",
-            "guides/sql-over-keys.md",
-            "operations/partial-restore.md",
-            "operations/continuous-backup.md");
+    /** The number of commands in the section "All hosts are gone", which needs a cluster of its own. */
+    private static final int REBUILD_COMMANDS = 5;
 
     @TempDir
     Path folder;
@@ -50,11 +44,30 @@ class DocsTest {
                 shell.run("node-agent recover inspect -o json --data-dir " + name + " >" + name + ".json");
             }
             shell.run("node-agent stop --data-dir n1; export NODE_AGENT_DATA_DIR=$PWD/n1");
-            for (String page : LATER_PAGES) {
-                reader.follow(ROOT.resolve("docs").resolve(page));
-            }
+            followLaterPages(reader);
             assertThat(reader.differences()).isEmpty();
         }
+    }
+
+    /** Continues with the README's cluster. Each page or section depends on the state that the previous one leaves. */
+    private static void followLaterPages(PageReader reader) throws Exception {
+        reader.follow(ROOT.resolve("docs/operations/troubleshooting.md"));
+        reader.follow(ROOT.resolve("docs/reference/configuration.md"));
+        int backups = reader.follow(BACKUP, "Create a backup");
+        backups += reader.follow(BACKUP, "Scheduled backups");
+        backups += reader.follow(BACKUP, "Compression");
+        backups += reader.follow(BACKUP, "Encryption");
+        int restores = reader.follow(RESTORE, "Restore a backup file");
+        restores += reader.follow(RESTORE, "etcd snapshots");
+        reader.follow(ROOT.resolve("docs/guides/sql.md"));
+        restores += reader.follow(RESTORE, "Partial restore");
+        backups += reader.follow(BACKUP, "Continuous backup");
+        restores += reader.follow(RESTORE, "Restore to a time");
+        backups += reader.follow(BACKUP, "Restore drills");
+
+        // A new or renamed section must not go untested.
+        assertThat(Example.of(BACKUP)).hasSize(backups);
+        assertThat(Example.of(RESTORE)).hasSize(restores + REBUILD_COMMANDS);
     }
 
     @Test
@@ -88,8 +101,7 @@ class DocsTest {
                         .isZero();
             }
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
-            assertThat(reader.follow(ROOT.resolve("docs/operations/all-hosts-gone.md")))
-                    .isEqualTo(5);
+            assertThat(reader.follow(RESTORE, "All hosts are gone")).isEqualTo(REBUILD_COMMANDS);
             assertThat(reader.differences()).isEmpty();
             assertThat(String.join(
                             "\n",

@@ -12,10 +12,11 @@ import java.util.regex.Pattern;
 /**
  * A command from a page's {@code console} block, with its documented output.
  *
+ * @param section the preceding second-level heading, or an empty string if there is none
  * @param command the command without its prompt
  * @param output the output lines; {@code …} matches any text, or any number of lines if it stands alone
  */
-record Example(String command, List<String> output) {
+record Example(String section, String command, List<String> output) {
     /**
      * Matches values that differ between runs: times, sizes, ids, hashes and tokens. A number's unit must still match.
      */
@@ -44,13 +45,14 @@ record Example(String command, List<String> output) {
     static List<Example> of(Path page) throws IOException {
         List<Example> examples = new ArrayList<>();
         List<String> output = new ArrayList<>();
+        String section = "";
         String command = null;
         boolean inside = false;
         for (String line : Files.readAllLines(page)) {
             boolean prompt = inside && line.startsWith("$ ");
             boolean fence = line.startsWith("```");
             if (command != null && (prompt || fence)) {
-                examples.add(new Example(command, output));
+                examples.add(new Example(section, command, output));
                 command = null;
                 output.clear();
             }
@@ -60,6 +62,8 @@ record Example(String command, List<String> output) {
                 command = line.substring(2);
             } else if (command != null) {
                 output.add(line);
+            } else if (line.startsWith("## ")) {
+                section = line.substring(3);
             }
         }
         return examples;

@@ -44,7 +44,17 @@ final class PageReader {
 
     /** Runs all commands of {@code page}, and returns their number. */
     int follow(Path page) throws IOException, InterruptedException {
-        List<Example> examples = Example.of(page);
+        return follow(Example.of(page));
+    }
+
+    /** Runs the commands under the second-level heading {@code section}, and returns their number. */
+    int follow(Path page, String section) throws IOException, InterruptedException {
+        return follow(Example.of(page).stream()
+                .filter(example -> example.section().equals(section))
+                .toList());
+    }
+
+    private int follow(List<Example> examples) throws IOException, InterruptedException {
         for (Example example : examples) {
             follow(example);
         }
