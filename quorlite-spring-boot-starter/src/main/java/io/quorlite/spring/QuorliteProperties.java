@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** The properties that {@code docs/guides/spring-boot.md} describes. */
+/** The properties that {@code docs/guides/embedding.md} describes. */
 @ConfigurationProperties("quorlite")
 record QuorliteProperties(
         @DefaultValue("") String directory,

@@ -135,7 +135,7 @@ public record DataFolder(Path root) {
                     "ETCD_DATA",
                     root + " is an etcd data directory, which Quorlite cannot open: the node would start empty.",
                     "While etcd is running: etcdctl snapshot save FILE. Then: node-agent restore FILE"
-                            + " --data-dir NEW_DIR. See docs/guides/migration.md for other ways to migrate.");
+                            + " --data-dir NEW_DIR. See docs/guides/replace-etcd.md for other ways to migrate.");
         }
     }
 
@@ -151,7 +151,7 @@ public record DataFolder(Path root) {
                     "ETCD_COMMAND",
                     "The node in " + root + " runs as the etcd command, so node-agent cannot start or replace it.",
                     "Start, restart or upgrade the node through its launcher, such as the kubelet or systemd. To restore a"
-                            + " backup, start the node first. See docs/guides/etcd-command.md.");
+                            + " backup, start the node first. See docs/guides/replace-etcd.md.");
         }
     }
 
