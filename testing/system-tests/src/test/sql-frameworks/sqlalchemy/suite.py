@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 from database import engine
 from suite_results import PASSED, SKIPPED, compare
 
-DOCUMENTED = r"^ExceptionTest\.\w+: ValueError|\.returns_rows$|test_non_rowcount_scenarios_no_raise\S*: assert 0 in"
+DOCUMENTED = r"^ExceptionTest\.\w+: ValueError"
 
 CONFTEST = """
 import os
