@@ -35,8 +35,8 @@ public sealed class FencedLock implements AutoCloseable permits ElectedLeader {
      * Returns the fencing token: the create revision of the lock's key, which is higher than the token of every earlier
      * holder. An SQL database or another system must store the highest token that it has seen, and reject lower ones.
      *
-     * <p>Tokens keep rising across a restore if revisions do, which is the default. They can repeat after a recovery from
-     * the loss of the quorum.
+     * <p>Tokens keep rising across a restore if revisions do, which is the default. They also keep rising
+     * after a recovery from the loss of the quorum.
      */
     public final long fencingToken() {
         return entry.createRevision();
