@@ -44,7 +44,7 @@ final class UpgradeCoordinator {
     private static final String ANOTHER = "another node";
     private static final String CHANGED = " is being upgraded or rolled back";
     private static final Optional<String> LEADS =
-            Optional.of("this node is the leader, so the followers upgrade first");
+            Optional.of("this node is the leader, so it gives the followers a few seconds to upgrade first");
 
     private final DataFolder folder;
     private final AdminClient node;

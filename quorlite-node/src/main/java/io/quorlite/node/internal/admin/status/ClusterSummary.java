@@ -576,6 +576,9 @@ final class ClusterSummary {
                 + (unreachable.isEmpty() ? " An election is in progress." : " Not reachable: " + unreachable + ".")
                 + (quorum.healthy() == 1 && quorum.voters() > 1
                         ? " If their addresses have changed: node-agent recover set-addresses."
+                        : "")
+                + (quorum.healthy() * 2 <= quorum.voters()
+                        ? " Start or reconnect them. Only if they are permanently lost, see: node-agent help recover"
                         : "");
     }
 }

@@ -284,7 +284,8 @@ class ClusterSummaryTest {
         assertThat(summary(1, 0).faultTolerance()).isZero();
         assertThat(summary(1, 0).degraded())
                 .isEqualTo("No leader: 1 of 3 voters reachable (n1). Not reachable: n2 (timeout), n3 (TLS: expired"
-                        + " certificate). If their addresses have changed: node-agent recover set-addresses.");
+                        + " certificate). If their addresses have changed: node-agent recover set-addresses."
+                        + " Start or reconnect them. Only if they are permanently lost, see: node-agent help recover");
     }
 
     @Test
