@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RecordedEvent(
         Type type, RecordedKeyValue kv, @Nullable RecordedKeyValue prevKv) {
-    /** What happened to the key. */
+    /** The kind of change to the key. */
     public enum Type {
         PUT,
         DELETE

@@ -49,7 +49,7 @@ final class ClusterSummary {
     private ClusterSummary() {}
 
     /**
-     * What the local node knows about a member without contacting it.
+     * The facts about a member that the local node has without contacting it.
      *
      * @param damaged whether the member has reported that its data is corrupt
      */
