@@ -164,7 +164,7 @@ public final class UpgradeCheck {
                         "last backup",
                         text,
                         Verdict.WARN,
-                        "run 'node-agent backup create' before you upgrade; this check sees only scheduled backups")
+                        "run node-agent backup create before you upgrade; this check sees only scheduled backups")
                 : pass("last backup", text);
     }
 

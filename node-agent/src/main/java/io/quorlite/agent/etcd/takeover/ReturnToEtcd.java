@@ -88,7 +88,7 @@ public final class ReturnToEtcd implements AutoCloseable {
         EtcdSetup setup = EtcdSetup.recorded(root)
                 .orElseThrow(() -> refusal(
                         "this release has not run there as the etcd command",
-                        "Start the member once. Or run 'node-agent backup create --format etcd', and restore that"
+                        "Start the member once. Or run node-agent backup create --format etcd, and restore that"
                                 + " snapshot with etcdutl."));
         EtcdDirectory etcd = setup.directory(root);
         requireNoDatabase(etcd);
