@@ -287,6 +287,8 @@
         <configuration>
           <!-- sqlite-jdbc loads its native library; the heap is bounded because machines are small; processes side by side take different ports -->
           <argLine>--enable-native-access=ALL-UNNAMED -Xmx${test.heap} -Dtest.fork=${surefire.forkNumber} -Dslf4j.internal.verbosity=ERROR ${test.jvm} ${test.machine.options} ${test.agent}</argLine>
+          <!-- Tests use non-ASCII file names, which a JVM in the C locale cannot open. The launcher also selects UTF-8. -->
+          <environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables>
           <systemPropertyVariables>
             <test.share>${test.share}</test.share>
             <test.reruns>${test.reruns}</test.reruns>
