@@ -3,7 +3,7 @@ package io.quorlite.datastore;
 /**
  * The status of one SQL database on one member.
  *
- * @param bytes the size of the database file
+ * @param bytes the size of the database file and its WAL
  * @param lagEntries how many log entries the database lags behind the member's applied index
  * @param needsCopy whether this replica is corrupt, incomplete or diverged; it serves no requests until it has
  *     installed another member's snapshot

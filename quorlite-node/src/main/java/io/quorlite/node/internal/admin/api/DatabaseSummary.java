@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster-wide status of an SQL database.
  *
- * @param sizeBytes the largest size on any member
+ * @param sizeBytes the largest size on any member, including the WAL
  * @param lagEntries the largest lag of any member, in log entries
  * @param state {@code healthy}, or {@code degraded} if a member needs a snapshot or disk space, or no member has an
  *     intact replica
