@@ -64,8 +64,8 @@ public final class Accounts {
     private static AuthException notFinalized() {
         return new AuthException(
                 AuthException.Kind.NOT_FINALIZED,
-                "users and roles require cluster version 0.2 or later: upgrade every node, then run"
-                        + " 'node-agent upgrade finalize' on one of them (this cannot be undone)");
+                "users and roles require cluster version 0.2 or later: upgrade every node. To finalize the upgrade,"
+                        + " which cannot be undone, run: node-agent upgrade finalize");
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorlite.roles;
 
 import io.quorlite.internal.membership.roles.RolePlanner;
+import io.quorlite.internal.support.Suggestion;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -105,7 +106,7 @@ public final class QuorumGuard {
                 needed,
                 action == Action.SHUT_OUT && refusal(Action.REMOVE, memberId).isEmpty()
                         ? "Remove the node instead, which also rejects its connections: node-agent remove-node "
-                                + names.apply(memberId) + "."
+                                + Suggestion.quoted(names.apply(memberId)) + "."
                         : recoveryAdvice(others) + " or add a node first.");
     }
 

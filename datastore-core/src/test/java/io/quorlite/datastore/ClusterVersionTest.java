@@ -69,10 +69,10 @@ class ClusterVersionTest {
             Accounts accounts = store.client(Caller.HOST).accounts();
             assertThatThrownBy(() -> get(accounts.change(AuthChange.addUser("root", null))))
                     .as("users, whom older members would not ask for")
-                    .hasMessageContaining("run 'node-agent upgrade finalize'");
+                    .hasMessageContaining("run: node-agent upgrade finalize");
             assertThatThrownBy(() -> get(store.databases().create("app")))
                     .as("SQL databases, whose rounds older members would stop at")
-                    .hasMessageContaining("run 'node-agent upgrade finalize'");
+                    .hasMessageContaining("run: node-agent upgrade finalize");
             get(store.finalizeUpgrade());
             assertThat(store.version().isAtLeast(0, 2)).isTrue();
             get(store.databases().create("app"));

@@ -2,7 +2,6 @@ package io.quorlite.agent;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
@@ -151,12 +150,8 @@ class ArchitectureTest {
                             .noneMatch(type -> type.isEquivalentTo(Object.class)))));
 
     @ArchTest
-    static final ArchRule packagesAreFreeOfCycles = slices().matching("io.quorlite.(**)")
-            .should()
-            .beFreeOfCycles()
-            // An error message can suggest any command, so the code that completes suggestions reads the list of
-            // commands.
-            .ignoreDependency(nameMatching(".*\\.SuggestedCommands"), nameMatching(".*\\.NodeAgent"));
+    static final ArchRule packagesAreFreeOfCycles =
+            slices().matching("io.quorlite.(**)").should().beFreeOfCycles();
 
     /** Classes that write only temporary files, caches or output for the user. */
     private static final String WRITE_NO_STATE = """

@@ -5,6 +5,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScalarFunction;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Futures;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.CreateTokenRequest;
 import io.quorlite.node.internal.admin.server.AdminCaller;
 import io.quorlite.node.internal.cluster.replicas.Replicas;
@@ -86,8 +87,8 @@ public final class QuorliteNode implements AutoCloseable {
             left = TimeUnit.MILLISECONDS.convert(timeout.minusNanos(System.nanoTime() - startNanos));
             if (left <= 0) {
                 throw new TimeoutException("the node is not ready after " + timeout.toMillis()
-                        + " ms, because it has no quorum or is catching up; see: quorlite status --data-dir "
-                        + folder.root());
+                        + " ms, because it has no quorum or is catching up; see: quorlite status"
+                        + Suggestion.dataDir(folder.root()));
             }
         }
     }

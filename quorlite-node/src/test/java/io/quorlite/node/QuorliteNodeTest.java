@@ -86,7 +86,7 @@ class QuorliteNodeTest {
                 .hasSize(3)
                 .allMatch(member -> member.clientUrls().isEmpty());
         close();
-        assertThat(first.terminated()).succeedsWithin(WAIT);
+        assertThat(first.terminated()).isCompleted();
 
         QuorliteNode third = start(c);
         assertThatThrownBy(() -> third.awaitReady(Duration.ofMillis(200))).isInstanceOf(TimeoutException.class);

@@ -6,6 +6,7 @@ import io.quorlite.internal.storage.directory.RaftRepair;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.replication.CorruptLogException;
 import java.io.IOException;
 import java.util.Objects;
@@ -52,8 +53,8 @@ final class CorruptStart {
             try {
                 failure.addSuppressed(new IOException(
                         new Salvage(config.directory()).position().members().size() == 1
-                                ? "this is the only member; run: node-agent recover salvage --data-dir "
-                                        + config.directory()
+                                ? "this is the only member; run: node-agent recover salvage"
+                                        + Suggestion.dataDir(config.directory())
                                 : "remove this member from its cluster, and add it again with an empty directory"));
             } catch (IOException unreadable) {
                 failure.addSuppressed(unreadable);

@@ -29,6 +29,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, then a
@@ -125,7 +126,7 @@ final class TrainingRun {
         ClusterStatus empty = Json.read(
                 "{\"clusterId\":\"0000000000000000\",\"quorum\":{\"voters\":1},\"members\":[],\"alarms\":[],\"warnings\":[]}",
                 ClusterStatus.class);
-        StatusTable.of(empty, false, Instant.now(), Colours.OFF);
+        StatusTable.of(empty, false, Instant.now(), Colours.OFF, UnaryOperator.identity());
     }
 
     private void standaloneNode(int rounds) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.observe.logging.JsonLogLayout;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.DataFolder;
@@ -190,7 +191,7 @@ public final class BackgroundProcess {
                 "TIMEOUT",
                 "The node is not ready after " + limit.toSeconds() + " s: " + last
                         + ". Startup continues in the background.",
-                "Log: " + log + "; to check progress: node-agent status --data-dir " + folder.root());
+                "Log: " + log + "; to check progress: node-agent status" + Suggestion.dataDir(folder.root()));
     }
 
     private AgentException startFailure(int exitValue) throws IOException {

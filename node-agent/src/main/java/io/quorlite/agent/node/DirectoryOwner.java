@@ -1,5 +1,6 @@
 package io.quorlite.agent.node;
 
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -33,8 +34,8 @@ final class DirectoryOwner {
                     "ANOTHERS_NODE",
                     "Refused: the node in " + folder.root() + " is owned by user " + owner + ". Running it as "
                             + System.getProperty("user.name") + " would create files that the owner cannot open.",
-                    "Run the command as " + owner + ", for example: sudo -u " + owner + " node-agent start --data-dir "
-                            + folder.root());
+                    "Run the command as " + owner + ", for example: sudo -u " + owner + " node-agent start"
+                            + Suggestion.dataDir(folder.root()));
         }
     }
 

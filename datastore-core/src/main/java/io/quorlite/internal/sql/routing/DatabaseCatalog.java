@@ -131,9 +131,8 @@ public final class DatabaseCatalog {
     private static DatastoreException notFinalized() {
         return new DatastoreException(
                 Kind.MEMBERSHIP,
-                "SQL databases require cluster version 0.2 or later: upgrade every node, then run"
-                        + " 'node-agent upgrade finalize' on one of them or call Datastore.finalizeUpgrade() (this"
-                        + " cannot be undone)");
+                "SQL databases require cluster version 0.2 or later: upgrade every node, then finalize the upgrade, which cannot be"
+                        + " undone. Call Datastore.finalizeUpgrade(), or run: node-agent upgrade finalize");
     }
 
     /** Tries once to create the database. Completes with false if that conflicted with another member's change. */

@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.BackupScheduleRoute;
@@ -13,7 +14,6 @@ import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,7 @@ final class BackupScheduleCommand extends AgentCommand {
                 "every",
                 schedule.on()
                         ? interval(schedule)
-                        : "scheduled backups are off; to enable them: node-agent backup schedule on");
+                        : "scheduled backups are off; to enable them: " + suggest("backup schedule", "on"));
         line("last", last(status));
         if (status.file() != null) {
             line("", status.file() + " on " + status.node());
@@ -96,11 +96,11 @@ final class BackupScheduleCommand extends AgentCommand {
             line("next", status.underWay() ? "in progress" : next(status));
         }
         if (status.failure() != null) {
-            line("failed", status.failure());
+            line("failed", hint(status.failure()));
             line(
                     "",
                     "to use another directory: "
-                            + Suggestion.on("the node that failed", "config set backup.directory=DIR"));
+                            + SuggestedCommands.on("the node that failed", "config set backup.directory=DIR"));
         }
         if (schedule.on() && !schedule.hereOn()) {
             line("here", "this node creates no scheduled backups: its backup.schedule is off");
@@ -108,7 +108,7 @@ final class BackupScheduleCommand extends AgentCommand {
     }
 
     private void line(String label, String text) {
-        out().println(String.format("%-8s", label) + hint(text));
+        out().println(String.format("%-8s", label) + text);
     }
 
     private static String interval(Schedule schedule) {

@@ -14,6 +14,7 @@ import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.storage.directory.DirectoryInUseException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
@@ -24,7 +25,6 @@ import io.quorlite.node.internal.runtime.CorruptionAdvice;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.replication.Member;
 import java.io.IOException;
@@ -218,6 +218,8 @@ public final class RecoverCommand extends GroupCommand {
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
                 progress.say("To add each other node again, run here: " + suggest("add-node") + "; then: "
                         + SuggestedCommands.on("that node", "join --reset <token>"));
+                progress.say(
+                        "A join does not keep the old settings, so repeat options such as --name and --advertise.");
                 progress.say("Clients can keep their certificates; admins need the new admin.crt and admin.key in "
                         + folder.pki());
             } else {

@@ -82,8 +82,8 @@ public final class RestoreCommand extends AgentCommand {
 
     @Option(
             names = "--force",
-            description = "Apply --other-cluster, --without-unreachable, --before-finalize and --others-running."
-                    + " A restore that would make a node crash is always refused.")
+            description = "Apply --other-cluster, --without-unreachable, --before-finalize, --others-running and"
+                    + " --while-terminating. A restore that would make a node crash is always refused.")
     boolean force;
 
     @Option(

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the cluster's status as text. Does no I/O. */
@@ -25,10 +26,16 @@ public final class StatusTable {
 
     private StatusTable() {}
 
-    public static String of(ClusterStatus status, boolean wide, Instant now, Colours colours) {
+    /**
+     * Renders the whole status screen.
+     *
+     * @param hints adapts the suggested commands in a message; names, paths and failure domains do not pass through it
+     */
+    public static String of(
+            ClusterStatus status, boolean wide, Instant now, Colours colours, UnaryOperator<String> hints) {
         StringBuilder text = new StringBuilder();
         text.append(headline(status, colours)).append('\n');
-        text.append(members(status, wide, now));
+        text.append(members(status, wide, now, hints));
         text.append(leaderPreference(status));
         text.append(databases(status.databases(), status.sqlRoom(), wide));
         text.append(continuousBackup(status.continuousBackup()));
@@ -37,14 +44,18 @@ public final class StatusTable {
                     .filter(member -> !member.isHealthy())
                     .forEach(member -> text.append(member.name())
                             .append(": ")
-                            .append(member.message())
+                            .append(hints.apply(member.message()))
                             .append('\n'));
         }
         for (ClusterStatus.Warning warning : status.warnings()) {
-            text.append(colours.yellow("WARNING: ")).append(warning.text()).append('\n');
+            text.append(colours.yellow("WARNING: "))
+                    .append(hints.apply(warning.text()))
+                    .append('\n');
         }
         if (status.degraded() != null) {
-            text.append(colours.red("DEGRADED: ")).append(status.degraded()).append('\n');
+            text.append(colours.red("DEGRADED: "))
+                    .append(hints.apply(status.degraded()))
+                    .append('\n');
         }
         return text.toString();
     }
@@ -184,7 +195,7 @@ public final class StatusTable {
         return tooFew ? "Add one more node." : "See: " + statusCommand;
     }
 
-    private static String members(ClusterStatus status, boolean wide, Instant now) {
+    private static String members(ClusterStatus status, boolean wide, Instant now, UnaryOperator<String> hints) {
         boolean mixed = status.members().stream()
                         .map(MemberStatus::version)
                         .filter(Objects::nonNull)
@@ -224,7 +235,7 @@ public final class StatusTable {
                                 ? "-"
                                 : member.failureDomain(),
                         orUnknown(member.weight()),
-                        member.message());
+                        hints.apply(member.message()));
             } else {
                 List<String> cells = new ArrayList<>(
                         List.of(name, role, state(member), member.peerAddress(), lag, database, certificate));

@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.node.internal.support.error.Suggestion;
+import io.quorlite.internal.support.Suggestion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -108,7 +108,9 @@ public final class SuggestedCommands {
             return text;
         }
         String name = name(options);
-        List<MatchResult> quotes = QUOTED.matcher(text).results().toList();
+        // A shell word has an apostrophe as '\'', which does not end the quote. The filler keeps the indexes.
+        List<MatchResult> quotes =
+                QUOTED.matcher(text.replace("'\\''", "____")).results().toList();
         return COMMAND.matcher(text).replaceAll(command -> {
             String words = command.group(1);
             String first = words.replaceFirst(" .*", "");

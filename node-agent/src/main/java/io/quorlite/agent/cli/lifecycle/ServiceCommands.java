@@ -5,6 +5,7 @@ import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.host.service.InstalledService.InitSystem;
 import io.quorlite.agent.host.service.ServiceFile;
 import io.quorlite.agent.host.service.ServiceProgram;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -61,7 +62,7 @@ public final class ServiceCommands {
                         ExitCode.USAGE,
                         "NO_INIT_SYSTEM",
                         "This host runs neither systemd nor OpenRC.",
-                        "Configure your process supervisor to run: node-agent run --data-dir " + folder.root()
+                        "Configure your process supervisor to run: node-agent run" + Suggestion.dataDir(folder.root())
                                 + "; or preview the service file: node-agent install --dry-run --init-system systemd");
             }
             ServiceProgram own = ServiceProgram.ofThisProcess();

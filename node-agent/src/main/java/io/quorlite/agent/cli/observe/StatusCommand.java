@@ -133,8 +133,8 @@ public final class StatusCommand extends AgentCommand {
         } else if (global.output == OutputForm.QUIET) {
             out().println(status.degraded() != null ? "degraded" : status.ha() ? "ha" : "ok");
         } else {
-            String text = StatusTable.of(status, global.output == OutputForm.WIDE, Instant.now(), Colours.of(global));
-            out().print(hint(text));
+            out().print(StatusTable.of(
+                    status, global.output == OutputForm.WIDE, Instant.now(), Colours.of(global), this::hint));
         }
         if (status.degraded() == null) {
             return ExitCode.OK;

@@ -4,6 +4,7 @@ import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.Configuration;
@@ -14,7 +15,6 @@ import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -56,7 +56,7 @@ public record StoppedReplica(DataFolder folder, LogPosition position) {
                     ExitCode.CONFLICT,
                     "RUNS",
                     "The node in " + directory + " is still running.",
-                    "Stop it first: node-agent stop --data-dir " + directory);
+                    "Stop it first: node-agent stop" + Suggestion.dataDir(directory));
         }
     }
 

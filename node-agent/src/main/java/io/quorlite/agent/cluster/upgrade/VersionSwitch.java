@@ -2,10 +2,10 @@ package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.agent.cluster.upgrade.UpgradeState.Failure;
 import io.quorlite.agent.cluster.upgrade.UpgradeState.Step;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.util.Objects;

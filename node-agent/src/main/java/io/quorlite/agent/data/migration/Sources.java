@@ -1,6 +1,7 @@
 package io.quorlite.agent.data.migration;
 
 import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -60,7 +61,7 @@ public final class Sources {
                 ExitCode.USAGE,
                 "UNKNOWN_FILE",
                 from + " is neither an etcd snapshot file nor kine's SQLite file.",
-                "If it is a Quorlite backup, restore it instead: node-agent restore " + from);
+                "If it is a Quorlite backup, restore it instead: node-agent restore " + Suggestion.quoted(from));
     }
 
     /** Connects to the first endpoint that responds. If none does, throws the most specific error. */

@@ -1,9 +1,9 @@
 package io.quorlite.agent.data.restore;
 
 import io.quorlite.internal.salvage.Losses;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.http.KeyText;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -12,7 +13,6 @@ import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.setup.OldData;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;

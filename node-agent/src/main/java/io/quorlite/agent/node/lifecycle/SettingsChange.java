@@ -1,6 +1,7 @@
 package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.internal.membership.Feature;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.AdminRoutes;
@@ -124,7 +125,7 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
                         key,
                         folder.isEmbedded()
                                 ? "needs a restart of the application"
-                                : "needs restart: node-agent restart --data-dir " + folder.root());
+                                : "needs restart: node-agent restart" + Suggestion.dataDir(folder.root()));
             }
         }
         share(wanted, states);

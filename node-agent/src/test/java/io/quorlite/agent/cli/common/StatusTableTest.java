@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.common;
 
+import static java.util.function.UnaryOperator.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.output.TextTable;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -144,7 +146,7 @@ class StatusTableTest {
 
     @Test
     void leavesArbiterOutOfClientEndpoints() {
-        assertThat(StatusTable.of(withArbiterIn("c"), true, NOW, Colours.OFF))
+        assertThat(StatusTable.of(withArbiterIn("c"), true, NOW, Colours.OFF, identity()))
                 .containsPattern("n3 +arbiter")
                 .contains("leader domain: a\n", "client endpoints: https://10.0.0.11:2379,https://10.0.0.12:2379\n")
                 .doesNotContain("10.0.0.13:2379");
@@ -168,7 +170,7 @@ class StatusTableTest {
                 List.of(),
                 "losing one more node stops writes. Start n3, or replace it: node-agent remove-node n3");
 
-        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF)).isEqualTo("""
+        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, identity())).isEqualTo("""
                 CLUSTER c1f2-77aa   HA no (2 of 3 voters respond, tolerates 0 failures)
                 revision 48213   db 1.2 GB of 8.0 GB   last backup 2 h ago
                 NODE  ROLE            STATE    ADDRESS         LAG  DB      CERT
@@ -187,7 +189,7 @@ class StatusTableTest {
         databases.add(new DatabaseSummary("other", 8_192, 0, "degraded", "n2 needs a snapshot from another node"));
         List<MemberStatus> members = List.of(voter(1, true));
 
-        assertThat(StatusTable.of(cluster(0, members, List.of(), null, databases), false, NOW, Colours.OFF))
+        assertThat(StatusTable.of(cluster(0, members, List.of(), null, databases), false, NOW, Colours.OFF, identity()))
                 .endsWith("""
 
                         SQL DATABASE  SIZE    LAG  STATE
@@ -198,7 +200,7 @@ class StatusTableTest {
         for (int i = 0; i < 10; i++) {
             databases.add(new DatabaseSummary("more" + i, 8_192, 0, "healthy", ""));
         }
-        assertThat(StatusTable.of(cluster(0, members, List.of(), null, databases), false, NOW, Colours.OFF))
+        assertThat(StatusTable.of(cluster(0, members, List.of(), null, databases), false, NOW, Colours.OFF, identity()))
                 .contains("other ", "12 total")
                 .doesNotContain("more1", "app");
     }
@@ -209,7 +211,11 @@ class StatusTableTest {
         SqlQuotaUsage room = new SqlQuotaUsage(1_900_000, 5_000_000);
 
         assertThat(StatusTable.of(
-                        cluster(0, List.of(voter(1, true)), List.of(), null, databases, room), false, NOW, Colours.OFF))
+                        cluster(0, List.of(voter(1, true)), List.of(), null, databases, room),
+                        false,
+                        NOW,
+                        Colours.OFF,
+                        identity()))
                 .endsWith("""
 
                         SQL DATABASE  SIZE              LAG  STATE
@@ -226,7 +232,7 @@ class StatusTableTest {
                 List.of(new ClusterStatus.Warning("W-TWO-VOTERS", "2 voters tolerate 0 failures: …")),
                 null);
 
-        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF))
+        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, identity()))
                 .startsWith("CLUSTER c1f2-77aa   HA no (2 voters tolerate 0 failures)\nrevision")
                 .endsWith("WARNING: 2 voters tolerate 0 failures: …\n");
     }
@@ -244,10 +250,22 @@ class StatusTableTest {
     void colouredOutputHasSameTextAsPlainOutput() {
         ClusterStatus cluster = cluster(1, List.of(voter(1, true)), List.of(), "words");
 
-        String coloured = StatusTable.of(cluster, false, NOW, new Colours(true));
+        String coloured = StatusTable.of(cluster, false, NOW, new Colours(true), identity());
 
         assertThat(coloured).contains("\u001b[31;1mDEGRADED: \u001b[0mwords");
         assertThat(coloured.replaceAll("\u001b\\[[0-9;]*m", ""))
-                .isEqualTo(StatusTable.of(cluster, false, NOW, Colours.OFF));
+                .isEqualTo(StatusTable.of(cluster, false, NOW, Colours.OFF, identity()));
+    }
+
+    @Test
+    void adaptsCommandsOnlyInMessages() {
+        ClusterStatus cluster = cluster(
+                0,
+                List.of(voter(1, true, "rack a", "preferred"), down(2)),
+                List.of(new ClusterStatus.Warning("W-TEST", "slow disk")),
+                "no quorum");
+
+        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, text -> text.toUpperCase(Locale.ROOT)))
+                .contains("leader domain: rack a", "n2: NOT REACHABLE", "WARNING: SLOW DISK", "DEGRADED: NO QUORUM");
     }
 }

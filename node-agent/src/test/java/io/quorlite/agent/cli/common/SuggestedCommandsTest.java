@@ -2,13 +2,16 @@ package io.quorlite.agent.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
+import io.quorlite.testing.Seeds;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +120,22 @@ class SuggestedCommandsTest {
                 .isEqualTo(
                         "quorlite kv get --endpoint https://n2:2382 'node-agent status' --data-dir '/my node-agent stop'");
         assertThat(SuggestedCommands.of(options, "start")).isEqualTo("quorlite start --data-dir '/my node-agent stop'");
+    }
+
+    @Test
+    void leavesGeneratedDirectoriesUnchanged() {
+        System.setProperty(NAME, "quorlite");
+        List<String> parts = List.of("a", " ", "'", "\"", ";", "\\", "$1", "] ", " node-agent stop", " --endpoint ");
+        Random random = new Random(Seeds.first());
+        for (int run = 0; run < 2_000; run++) {
+            String directory = random.ints(1 + random.nextInt(6), 0, parts.size())
+                    .mapToObj(parts::get)
+                    .collect(Collectors.joining("", "/", ""));
+            String option = Suggestion.dataDir(Path.of(directory));
+
+            assertThat(named("Run: node-agent start" + option + "; then: node-agent status"))
+                    .isEqualTo("Run: quorlite start" + option + "; then: quorlite status --data-dir /d");
+        }
     }
 
     @Test

@@ -3,11 +3,11 @@ package io.quorlite.node.internal.runtime;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ public final class CorruptionAdvice {
 
     /** Returns the advice as one line. */
     public static String of(DataFolder folder) {
-        String directory = " --data-dir " + Suggestion.quoted(folder.root().toString());
+        String directory = Suggestion.dataDir(folder.root());
         String salvage = "node-agent recover salvage" + directory;
         int others = others(folder).size();
         if (others == 0) {

@@ -4,12 +4,12 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.SplitBrainCheck.Successor;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.replication.MemberProgress;
 import java.io.IOException;
@@ -112,7 +112,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
                         + " (" + successor.address() + ") into the new cluster " + successor.clusterId()
                         + ". This node will not run with the old cluster's data, which is left unchanged. To join"
                         + " the new cluster, get a token: " + Suggestion.on(successor.name(), "add-node")
-                        + "; then run on this host: node-agent join --reset <token> --data-dir " + folder.root()
+                        + "; then run on this host: node-agent join --reset <token>" + Suggestion.dataDir(folder.root())
                         + ". To keep the old cluster instead, stop " + successor.name() + " permanently and delete "
                         + folder.root().resolve(MARKER),
                 "");
@@ -182,13 +182,13 @@ final class ReplacedClusterGuard implements AutoCloseable {
                 .ifPresent(other -> LOG.error(
                         "split brain: 'recover force-single' turned {} ({}) into the new cluster {}, but this"
                                 + " cluster still has a leader and accepts writes. Keep only one of them: either run"
-                                + " node-agent remove-node {} --data-dir {}, or stop this cluster's nodes and join them to"
+                                + " node-agent remove-node {}{}, or stop this cluster's nodes and join them to"
                                 + " the new cluster",
                         other.name(),
                         other.address(),
                         other.clusterId(),
                         other.name(),
-                        folder.root()));
+                        Suggestion.dataDir(folder.root())));
     }
 
     @Override

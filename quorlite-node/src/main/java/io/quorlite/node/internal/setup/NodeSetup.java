@@ -2,6 +2,7 @@ package io.quorlite.node.internal.setup;
 
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.cluster.pki.LeafCertificates;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
@@ -283,7 +284,7 @@ public final class NodeSetup {
                     "This host failed a preflight check: " + first.name() + " " + first.value()
                             + (first.advice().isEmpty() ? "" : " (" + first.advice() + ")")
                             + (rejected.size() > 1 ? ", and " + (rejected.size() - 1) + " more" : "") + ".",
-                    "Show all checks: node-agent sysinfo --data-dir " + folder.root());
+                    "Show all checks: node-agent sysinfo" + Suggestion.dataDir(folder.root()));
         }
         return findings;
     }

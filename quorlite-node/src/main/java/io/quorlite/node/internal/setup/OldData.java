@@ -2,6 +2,7 @@ package io.quorlite.node.internal.setup;
 
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
@@ -9,7 +10,6 @@ import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public final class OldData {
                     ExitCode.CONFLICT,
                     "RUNS",
                     "A node is running in " + folder.root() + ".",
-                    "Stop it first: node-agent stop --data-dir " + folder.root());
+                    "Stop it first: node-agent stop" + Suggestion.dataDir(folder.root()));
         }
     }
 

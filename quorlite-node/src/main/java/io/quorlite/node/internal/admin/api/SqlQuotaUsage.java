@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.admin.api;
 
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.host.config.Sizes;
-import io.quorlite.node.internal.support.error.Suggestion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.quorlite.node.internal.admin.routes;
 
 import com.google.gson.JsonObject;
 import io.quorlite.datastore.DefragmentResult;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.server.AdminReply;
@@ -10,7 +11,6 @@ import io.quorlite.node.internal.admin.status.LocalNode;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.http.AdminResponse;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;

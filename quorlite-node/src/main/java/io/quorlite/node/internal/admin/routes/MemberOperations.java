@@ -5,6 +5,7 @@ import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.MemberOrders;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.StopCheck;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -16,7 +17,6 @@ import io.quorlite.node.internal.cluster.join.PendingJoin;
 import io.quorlite.node.internal.cluster.join.PendingJoins;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import io.quorlite.roles.QuorumGuard;
@@ -284,7 +284,7 @@ public final class MemberOperations {
                     ExitCode.REFUSED_UNSAFE,
                     "NO_VOTE",
                     "Refused: " + target.name() + " is not a voter and cannot become the leader.",
-                    "Promote it first: node-agent promote " + target.name());
+                    "Promote it first: node-agent promote " + Suggestion.quoted(target.name()));
         }
         if (target != null && node.members().arbiters().contains(target.id()) && target.id() != leaderId()) {
             throw new AgentException(

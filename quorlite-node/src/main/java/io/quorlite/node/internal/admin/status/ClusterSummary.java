@@ -3,6 +3,7 @@ package io.quorlite.node.internal.admin.status;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Quorum;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
@@ -551,7 +552,7 @@ final class ClusterSummary {
                             ? "losing one more node stops writes."
                             : "losing " + (spare + 1) + " more voters stops writes.";
             return consequence + " Start " + names + ", or remove and replace the failed node: node-agent remove-node "
-                    + down.get(0);
+                    + Suggestion.quoted(down.get(0));
         }
         return members.stream()
                 .filter(member -> member.state().equals("degraded"))

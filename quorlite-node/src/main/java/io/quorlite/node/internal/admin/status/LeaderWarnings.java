@@ -1,12 +1,12 @@
 package io.quorlite.node.internal.admin.status;
 
 import io.quorlite.datastore.IndexMemory;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.status.ClusterSummary.MemberResponse;
 import io.quorlite.node.internal.host.config.Sizes;
-import io.quorlite.node.internal.support.error.Suggestion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
 package io.quorlite.node.internal.cluster.join;
 
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.http.Connections;
 import io.quorlite.replication.PeerAddress;
 import java.io.EOFException;

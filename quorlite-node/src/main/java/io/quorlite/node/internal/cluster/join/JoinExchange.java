@@ -1,11 +1,11 @@
 package io.quorlite.node.internal.cluster.join;
 
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.join.Endpoints.Connected;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.node.internal.support.http.AdminResponse;
 import io.quorlite.node.internal.support.http.Connections;
 import io.quorlite.node.internal.support.http.Json;

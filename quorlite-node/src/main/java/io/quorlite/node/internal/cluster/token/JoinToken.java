@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.cluster.token;
 
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
-import io.quorlite.node.internal.support.error.Suggestion;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.Role;
 import java.security.SecureRandom;

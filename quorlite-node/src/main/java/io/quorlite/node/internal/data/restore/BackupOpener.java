@@ -3,6 +3,7 @@ package io.quorlite.node.internal.data.restore;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.data.backup.BackupInputs;
 import io.quorlite.node.internal.data.backup.DownloadedBackup;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
@@ -94,7 +95,7 @@ public record BackupOpener(
                     ExitCode.TOKEN.name(),
                     String.valueOf(denied.getMessage()),
                     "There is no continuous backup under that prefix either. To see the backups there: node-agent backup list "
-                            + url);
+                            + Suggestion.quoted(String.valueOf(url)));
         }
         throw new AgentException(
                 ExitCode.USAGE,
@@ -102,8 +103,8 @@ public record BackupOpener(
                 source + " is neither a backup file nor a continuous backup.",
                 "To see the backups there: node-agent backup list "
                         + (url == null
-                                ? source
-                                : url.parent()
+                                ? Suggestion.quoted(source)
+                                : Suggestion.quoted(url.parent().toString())
                                         + "\nIf the objects were deleted from a versioned or locked bucket, add --s3-versions-at TIME."));
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
@@ -9,7 +10,6 @@ import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.setup.RestoreDestination;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.Suggestion;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

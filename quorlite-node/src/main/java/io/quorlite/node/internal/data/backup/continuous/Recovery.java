@@ -6,6 +6,7 @@ import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.format.Envelope;
 import io.quorlite.node.internal.data.backup.format.NotEncryptedException;
@@ -109,7 +110,7 @@ public final class Recovery {
             throw TimelineReplay.outside(
                     "The continuous backup in " + target.location("") + " has no "
                             + (options.timeline == 0 ? "base backup." : "timeline " + options.timeline + "."),
-                    "To see its timelines: node-agent backup list " + target.location(""));
+                    "To see its timelines: node-agent backup list " + Suggestion.quoted(target.location("")));
         }
         lastRevision = revision;
         chosen = timelines.get(timelines.size() - 1);
@@ -252,7 +253,8 @@ public final class Recovery {
             throw ClockRuns.uncertain(
                     "The backup has two " + states + ": " + rivalry + ". Two clusters may have written to "
                             + target.location("") + ".",
-                    "Choose one with --timeline N. To see them: node-agent backup list " + target.location(""));
+                    "Choose one with --timeline N. To see them: node-agent backup list "
+                            + Suggestion.quoted(target.location("")));
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorlite.node.internal.data.backup.continuous;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.ChangeStreams;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
 import io.quorlite.node.internal.data.backup.format.Envelope;
 import io.quorlite.node.internal.data.backup.format.NotEncryptedException;
@@ -134,7 +135,7 @@ final class TimelineClaim {
                     + (marker.cluster().equals(clusterId)
                             ? "this cluster from before it was recreated"
                             : "another cluster, " + marker.cluster())
-                    + ". To bring that data back: node-agent restore " + target.location("")
+                    + ". To bring that data back: node-agent restore " + Suggestion.quoted(target.location(""))
                     + " --other-cluster. Otherwise set backup.continuous.target to an empty directory or prefix, or make this cluster's"
                     + " data REPLACE that backup with backup.continuous.continues=" + marker.history());
         }

@@ -1,9 +1,14 @@
-package io.quorlite.node.internal.support.error;
+package io.quorlite.internal.support;
+
+import java.nio.file.Path;
 
 /**
- * Formats a command that a message tells the user to run on another host, with a prefix such as {@code [on a member]}.
- * The CLI adds the user's {@code --data-dir} or {@code --endpoint} to every suggested command that lacks this prefix.
- * The prefix is part of the message text, so it also works for errors that arrive through the admin API.
+ * Builds the parts of a command that a message suggests. Arguments are quoted, so that the user can paste the command,
+ * and so that the CLI leaves their text unchanged.
+ *
+ * <p>A command for another host has a prefix such as {@code [on a member]}. The CLI adds the user's {@code --data-dir}
+ * or {@code --endpoint} to every suggested command that lacks this prefix. The prefix is part of the message text, so
+ * it also works for errors that arrive through the admin API.
  */
 public final class Suggestion {
     private static final String MARK_END = "] ";
@@ -38,6 +43,11 @@ public final class Suggestion {
     public static boolean isForAnotherHost(String text, int index) {
         return text.startsWith(MARK_END, index - MARK_END.length())
                 || text.regionMatches(true, index - MARK_OF_0_2.length(), MARK_OF_0_2, 0, MARK_OF_0_2.length());
+    }
+
+    /** Returns the option that selects the node in {@code directory}, with a leading space. */
+    public static String dataDir(Path directory) {
+        return " --data-dir " + quoted(directory.toString());
     }
 
     /** Quotes a word for a POSIX shell if necessary. */
