@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.node.internal.support.error.AgentException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +116,15 @@ class KineFileTest {
         }
         assertThatThrownBy(() -> Sources.open(folder.toString(), Bytes.EMPTY, NONE))
                 .hasMessageContaining("is a directory");
+    }
+
+    @Test
+    void suggestedRestoreQuotesThePath() throws Exception {
+        Path file = Files.writeString(folder.resolve("my backup.db"), "no database");
+
+        assertThatThrownBy(() -> Sources.open(file.toString(), Bytes.EMPTY, NONE))
+                .isInstanceOfSatisfying(
+                        AgentException.class, e -> assertThat(e.hint()).endsWith(" restore '" + file + "'"));
     }
 
     private static List<String> read(Path file, String prefix) throws Exception {
