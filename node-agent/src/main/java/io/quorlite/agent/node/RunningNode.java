@@ -5,6 +5,7 @@ import io.quorlite.agent.observe.logging.JdkLogBridge;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.LogQueue;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.routes.RunningConfiguration;
 import io.quorlite.node.internal.host.config.Configuration;
@@ -305,8 +306,9 @@ public final class RunningNode {
             return;
         }
         if (!settings.secured() && !settings.arbiter()) {
-            printLine("  try it:             etcdctl --endpoints=" + endpoint + " put greeting hello");
-            printLine("  for Kubernetes:     kube-apiserver --etcd-servers=" + url);
+            printLine(
+                    "  try it:             etcdctl --endpoints=" + Suggestion.quoted(endpoint) + " put greeting hello");
+            printLine("  for Kubernetes:     kube-apiserver --etcd-servers=" + Suggestion.quoted(url));
         }
         printLine("  stop it:            Ctrl-C");
     }

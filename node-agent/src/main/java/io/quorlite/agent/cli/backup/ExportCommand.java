@@ -8,6 +8,7 @@ import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.EtcdConnection;
 import io.quorlite.agent.data.migration.EtcdLogin;
 import io.quorlite.agent.data.migration.EtcdSource;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public final class ExportCommand extends AgentCommand {
                     copied,
                     "Alternatively, first raise etcd's revision by restoring a snapshot of it: etcdutl"
                             + " snapshot restore FILE --mark-compacted --bump-revision " + copied.sourceRevision());
-            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + to);
+            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + Suggestion.quoted(to));
             return ExitCode.OK;
         }
     }

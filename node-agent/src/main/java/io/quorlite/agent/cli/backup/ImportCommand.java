@@ -9,6 +9,7 @@ import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.EtcdLogin;
 import io.quorlite.agent.data.migration.Sources;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ public final class ImportCommand extends AgentCommand {
                 return ExitCode.OK;
             }
             report(output, copied);
-            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + here);
+            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + Suggestion.quoted(here));
             return ExitCode.OK;
         }
     }

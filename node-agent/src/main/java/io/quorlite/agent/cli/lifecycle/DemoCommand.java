@@ -8,6 +8,7 @@ import io.quorlite.agent.observe.page.PageServer;
 import io.quorlite.agent.support.demo.DemoCluster;
 import io.quorlite.agent.support.demo.DemoNode;
 import io.quorlite.agent.support.demo.DemoWorkload;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
@@ -67,7 +68,8 @@ public final class DemoCommand extends AgentCommand {
                 progress.done(
                         "ask them",
                         "read the keys",
-                        "etcdctl --endpoints=" + endpoints(cluster) + " get --prefix " + DemoWorkload.prefix());
+                        "etcdctl --endpoints=" + Suggestion.quoted(endpoints(cluster)) + " get --prefix "
+                                + DemoWorkload.prefix());
                 new Play(cluster, writes, progress).run(limit);
             }
         }

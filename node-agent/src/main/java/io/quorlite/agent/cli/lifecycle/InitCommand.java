@@ -5,6 +5,7 @@ import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.node.lifecycle.FirstNode;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
@@ -105,7 +106,7 @@ public final class InitCommand extends AgentCommand {
                 id,
                 seconds,
                 suggest("add-node")));
-        progress.say("Point kube-apiserver at:  --etcd-servers=" + socket);
+        progress.say("Point kube-apiserver at:  --etcd-servers=" + Suggestion.quoted(socket));
         progress.lastStep(
                 "NewCluster",
                 new Result(
