@@ -19,10 +19,12 @@ import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.cluster.pki.ExportedCa;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
+import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
 import io.quorlite.node.internal.data.backup.format.PackedBackup;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
+import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import java.io.IOException;
@@ -41,12 +43,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Every kind of backup that a node of release 0.3 or later wrote restores with all its data. {@code README.md} next to {@code release-0.3.zip} describes the fixtures. */
 @Timeout(120)
 class BackupsOfReleasesTest {
-    static final List<String> RELEASES = List.of("0.3", "0.4");
+    static final List<String> RELEASES = List.of("0.3", "0.4", "0.5");
 
     private static final PrefixQuota FIRST_QUOTA = new PrefixQuota(Bytes.utf8("/a/"), 0, 1, 0);
     private static final String ITEMS =
@@ -129,11 +132,12 @@ class BackupsOfReleasesTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"0.4, 157602499176", "0.5, 158306578301"})
     @Full
-    void restoresSecondTimelineWithItsRaisedRevisionAndQuotas() throws Exception {
+    void restoresSecondTimelineWithItsRaisedRevisionAndQuotas(String release, long firstPut) throws Exception {
         long raised = 1_000_000_000_000L;
-        unzipFixtures("0.4");
+        unzipFixtures(release);
         try (BackupTarget target = BackupTargets.open(temp.resolve("continuous"))) {
             Recovery recovery = new Recovery(target, passphrase(), new FailOnWarning());
             assertThat(recovery.rebuild(RecoveryPoint.LATEST, unpacked).timeline())
@@ -146,7 +150,7 @@ class BackupsOfReleasesTest {
                     .extracting(KeyValue::key, KeyValue::value, KeyValue::modRevision)
                     .containsExactly(
                             tuple(Bytes.utf8("a"), Bytes.utf8("2"), 4L),
-                            tuple(Bytes.utf8("c"), Bytes.utf8("4"), 157_602_499_176L),
+                            tuple(Bytes.utf8("c"), Bytes.utf8("4"), firstPut),
                             tuple(Bytes.utf8("d"), Bytes.utf8("5"), raised + 1),
                             tuple(Bytes.utf8("leased"), Bytes.utf8("x"), 3L));
             assertThat(store.revision()).isGreaterThan(raised);
@@ -154,6 +158,58 @@ class BackupsOfReleasesTest {
             assertThat(store.databases().names()).containsExactly("shop");
             assertThat(rows(store, "shop", ITEMS))
                     .containsExactly("1 nut 3", "2 Grüße 5", "3 tbolt 800000", "4 later 5");
+        }
+    }
+
+    @Test
+    void carriesPolicyAndSettings() throws Exception {
+        unzipFixtures("0.5");
+
+        assertThat(Inventory.ofBackup(temp.resolve("plain.db")).carriedTo("n1"))
+                .containsEntry(SettingKey.COMPACTION_RETENTION, "8h")
+                .containsEntry(SettingKey.QUOTA, "1GiB");
+        try (Datastore store = restore(temp.resolve("plain.db"))) {
+            get(store.checkLinearizable());
+            assertThat(store.membership().leaderDomain()).isEqualTo("east");
+            assertThat(Inventory.of(store.system().list("")).items())
+                    .map(Inventory.Item::describe)
+                    .contains("the quota of /a/", "the SQL token 7f0646edba19", "the backup schedule");
+        }
+    }
+
+    @Test
+    void restoresRestoredDatabaseBeforeAndAfterItsFirstWrite() throws Exception {
+        unzipFixtures("0.5");
+
+        assertShopAcceptsWrite(temp.resolve("restored-unwritten.db"), "4 new 3");
+        assertShopAcceptsWrite(temp.resolve("restored-written.db"), "4 later 5", "5 new 3");
+    }
+
+    @Test
+    @Full
+    void replaysOnlineRestoreAndFirstWriteOfRestoredDatabase() throws Exception {
+        unzipFixtures("0.5");
+        Path latest = temp.resolve("latest.db");
+        try (BackupTarget target = BackupTargets.open(temp.resolve("restored"))) {
+            Recovery recovery = new Recovery(target, null, new FailOnWarning());
+            recovery.rebuild(RecoveryPoint.atRevision(158_308_792_503L), unpacked); // the first put after the restore
+            recovery.rebuild(RecoveryPoint.LATEST, latest);
+        }
+
+        assertShopAcceptsWrite(unpacked, "4 new 3");
+        assertShopAcceptsWrite(latest, "4 later 5", "5 new 3");
+    }
+
+    /** Restores a backup and inserts an item. Then expects the items of revision 4, followed by {@code laterItems}. */
+    private void assertShopAcceptsWrite(Path backup, String... laterItems) throws Exception {
+        try (Datastore store = restore(backup);
+                Connection shop = store.databases().dataSource("shop").getConnection()) {
+            shop.createStatement().execute("INSERT INTO item (name) VALUES ('new')");
+
+            assertThat(rows(store, "shop", ITEMS))
+                    .hasSize(3 + laterItems.length)
+                    .startsWith("1 nut 3", "2 Grüße 5", "3 tbolt 800000")
+                    .endsWith(laterItems);
         }
     }
 
