@@ -24,8 +24,7 @@ class ArchitectureTest {
     private static final Pattern PUBLIC_TYPE = Pattern.compile("(?m)^public ");
 
     /** The API types that are in no baseline of the previous release. A type that is added here can never be removed. */
-    private static final Set<String> OTHER_API_TYPES = Set.of(
-            "HistoryRetention", "QuorliteNode", "ChangeNotification", "ChangeListener", "QuorliteAutoConfiguration");
+    private static final Set<String> OTHER_API_TYPES = Set.of();
 
     @Test
     void publicTypesOutsideInternalPackagesAreExactlyTheApi() throws IOException {
