@@ -3,6 +3,7 @@ package io.quorlite.jdbc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests the configuration lines in docs/guides/sql-clients.md for frameworks that do not recognize the URL. */
+@Full
 class FrameworkSetupTest {
     @TempDir
     Path temp;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the Snapshot RPC, which {@code etcdctl snapshot save} uses. */
 @Timeout(120)
 @RealTime
+@Full
 class SnapshotCallTest {
     /** Enough 1 MiB values to exceed what gRPC buffers for a client that does not read. */
     private static final int VALUES = 12;
@@ -90,7 +91,6 @@ class SnapshotCallTest {
 
     /** Two clients that stop reading occupy all snapshot slots. Cancelling their calls frees the slots. */
     @Test
-    @Full
     void cancellingCallReleasesItsSnapshot() throws Exception {
         Context.CancellableContext first = Context.current().withCancellation();
         Context.CancellableContext second = Context.current().withCancellation();

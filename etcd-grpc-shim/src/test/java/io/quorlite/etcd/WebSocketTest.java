@@ -11,6 +11,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.server.ClientLimits;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -185,6 +186,7 @@ class WebSocketTest {
     }
 
     @Test
+    @Full
     void clientThatPausesReadingGetsAllEventsFromBoundedMemory() throws Exception {
         try (Client client = new Client("/v3/watch")) {
             assertThat(client.send(WATCH).next()).contains("created");

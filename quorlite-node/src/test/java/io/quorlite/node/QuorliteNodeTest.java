@@ -13,6 +13,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -70,6 +71,7 @@ class QuorliteNodeTest {
     }
 
     @Test
+    @Full
     void formsAClusterThatRestartsInAnyOrderAndStopsARemovedNode() throws Exception {
         QuorliteNode.Builder a = node("a").init();
         QuorliteNode first = ready(a);
@@ -118,6 +120,7 @@ class QuorliteNodeTest {
     }
 
     @Test
+    @Full
     void takesOverTheLastMemberOfAClusterOfPlainStores() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(folder, config -> config.clusterToken("shop")).startAll()) {
             cluster.member(0).put(PUT).join();

@@ -10,6 +10,7 @@ import io.quorlite.locks.FencedLock;
 import io.quorlite.locks.Locks;
 import io.quorlite.node.QuorliteNode;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -43,6 +44,7 @@ import org.springframework.core.env.MapPropertySource;
 
 @RealTime
 @Timeout(300)
+@Full
 class StarterTest {
     private final Deque<AnnotationConfigApplicationContext> started = new ConcurrentLinkedDeque<>();
     private final Map<String, List<Integer>> ports = new HashMap<>();

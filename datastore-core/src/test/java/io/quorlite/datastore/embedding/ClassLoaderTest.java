@@ -7,6 +7,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.locks.Locks;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.File;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a cluster in a class loader of its own, as an application server or a reloading framework does. */
 @RealTime
+@Full
 class ClassLoaderTest {
     /** The application. */
     public static final class Guest {

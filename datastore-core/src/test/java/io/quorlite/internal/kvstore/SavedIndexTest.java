@@ -13,6 +13,7 @@ import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,7 @@ class SavedIndexTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Full
     void loadsTheSameStoreAsAScanAfterCrashesDuringWritesSweepsAndRewrites(long seed) throws Exception {
         random = new Random(seed);
         fixture.txn("canary=");

@@ -23,6 +23,7 @@ import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
+import io.quorlite.testing.Full;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -265,6 +266,7 @@ class TxnEvaluatorTest {
 
     /** Checking each put against all earlier writes would be quadratic and take minutes. */
     @Test
+    @Full
     void checksManyIgnoreValuePutsAfterDeletionQuickly() {
         int puts = 300_000;
         List<Op> first = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.ShareOfTries;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Compares the state machine and the read evaluators with the reference model {@link NaiveStore}. */
+@Full
 class ModelTest {
     /** One step that runs on both implementations: a command, or a read that bypasses the log. */
     sealed interface Step permits Apply, Read, ReadTxn {}

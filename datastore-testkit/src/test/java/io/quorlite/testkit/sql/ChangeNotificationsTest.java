@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @RealTime
 @Timeout(300)
+@Full
 class ChangeNotificationsTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final List<String> NAMES =
@@ -78,7 +79,6 @@ class ChangeNotificationsTest {
     }
 
     @Test
-    @Full
     @SafetyVerdict
     void namesEveryChangedTableAndNoIdleOne() throws Exception {
         QuorliteDataSource source = onFollower("random");
@@ -163,7 +163,6 @@ class ChangeNotificationsTest {
     }
 
     @Test
-    @Full
     void outboxOfTheManualDeliversEveryRowAcrossAFailover(@TempDir Path classes) throws Exception {
         assertThat(javax.tools.ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", classes.toString(), "../docs/examples/Outbox.java"))

@@ -4,6 +4,7 @@ import static io.quorlite.testkit.sql.Statements.rows;
 import static io.quorlite.testkit.sql.Statements.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.Seeds;
 import io.quorlite.testkit.ClusterExtension;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that values of a connection do not depend on which pooled SQLite connection serves a statement. */
 @RealTime
+@Full
 class ConnectionValuesTest {
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.ofThree();

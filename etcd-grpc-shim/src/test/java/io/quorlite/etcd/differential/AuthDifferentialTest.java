@@ -15,6 +15,7 @@ import io.quorlite.etcd.proto.rpc.AuthUserChangePasswordRequest;
 import io.quorlite.etcd.proto.rpc.AuthUserDeleteRequest;
 import io.quorlite.etcd.proto.rpc.AuthUserGrantRoleRequest;
 import io.quorlite.etcd.proto.rpc.CompactionRequest;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.ShareOfTries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ import net.jqwik.api.lifecycle.BeforeContainer;
  */
 @AddLifecycleHook(DifferentialTest.SkipWithoutEtcd.class)
 @AddLifecycleHook(ShareOfTries.class)
+@Full
 class AuthDifferentialTest {
     private static final int SEQUENCES = 15; // logins take most of the time
     private static final int STEPS = 60;

@@ -3,6 +3,7 @@ package io.quorlite.etcd.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.ShareOfTries;
@@ -42,6 +43,7 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
 @AddLifecycleHook(ShareOfTries.class)
 @RealTime
 @SafetyVerdict
+@Full
 class DifferentialTest {
     private static final int SEQUENCES = 2_000;
     private static final int STEPS = 30;

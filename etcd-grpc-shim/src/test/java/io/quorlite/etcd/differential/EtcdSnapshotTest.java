@@ -37,6 +37,7 @@ import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Migration from and to etcd through snapshots preserves keys, uncompacted history and leases. */
 @RealTime
 @SafetyVerdict
+@Full
 class EtcdSnapshotTest {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[] {0});
 

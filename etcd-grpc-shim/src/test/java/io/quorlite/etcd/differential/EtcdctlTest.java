@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs etcdctl commands against Quorlite and etcd, and compares their output and exit codes. */
 @RealTime
 @SafetyVerdict
+@Full
 class EtcdctlTest {
     private static final long COMMAND_SECONDS = 60;
 

@@ -16,6 +16,7 @@ import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.BufferedReader;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @RealTime
 @SafetyVerdict
+@Full
 class JsonResponsesTest {
     private static final int CALLS = 300;
 

@@ -17,6 +17,7 @@ import io.quorlite.etcd.proto.rpc.AuthUserChangePasswordRequest;
 import io.quorlite.etcd.proto.rpc.AuthUserGrantRoleRequest;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.TestKeys;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** With the same key and settings, Quorlite and a real etcd accept each other's JWTs. */
 @RealTime
 @SafetyVerdict
+@Full
 class JwtCompatibilityTest {
     @TempDir
     Path folder;

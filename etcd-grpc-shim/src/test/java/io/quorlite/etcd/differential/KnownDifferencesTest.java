@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.etcd.proto.rpc.LeaseGrantRequest;
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Regression cases for differences from etcd that {@link DifferentialTest} found and that have been fixed. */
 @RealTime
 @SafetyVerdict
+@Full
 class KnownDifferencesTest {
     @TempDir
     static Path folder;

@@ -17,6 +17,7 @@ import io.quorlite.etcd.proto.rpc.RequestOp;
 import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.etcd.reference.ScrapedMetrics;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every metric that Quorlite serves under an etcd name has the same type, labels and buckets as in etcd. */
 @RealTime
 @SafetyVerdict
+@Full
 class SameMetricsTest {
     private static final List<String> COUNTERS = List.of(
             "etcd_mvcc_put_total",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ class TranscriptReplayTest {
     Path directory;
 
     @Test
+    @Full
     void findsNoDifferenceAgainstEtcdItself() throws Exception {
         Optional<Path> binary = RealEtcd.binDirectory();
         assumeTrue(binary.isPresent(), "etcd is not installed; .ci/install-etcd unpacks it");

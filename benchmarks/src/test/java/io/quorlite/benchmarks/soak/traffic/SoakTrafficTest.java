@@ -10,6 +10,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.proto.rpc.PutRequest;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the soak traffic against one in-process store, through three clients that stand in for three members. */
 @RealTime
 @SafetyVerdict
+@Full
 class SoakTrafficTest {
     private static final int PER_SECOND = 100;
     private static final long SECONDS_MAX = 60;

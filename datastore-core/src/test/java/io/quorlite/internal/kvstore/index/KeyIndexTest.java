@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
+import io.quorlite.testing.Full;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ class KeyIndexTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
+    @Full
     void matchesSortedMapModel(long seed) {
         Random random = new Random(seed);
         int keys = 1 + random.nextInt(2_000);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.internal.simulation.SeedLoop;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.testing.Effort;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.Seeds;
 import java.io.IOException;
@@ -41,6 +42,7 @@ class WalSimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {512, 1_024, 2_048, 4_096, 8_192, 16_384, 32_768, 65_536})
+    @Full
     void membersStayIdenticalAndOnlyCommittedStatesAreVisible(int pageBytes) throws Exception {
         WalSimulation.run(directory, pageBytes, Seeds.first() + pageBytes, Effort.of(TRANSACTIONS));
     }
@@ -68,6 +70,7 @@ class WalSimulationTest {
         "PageStore, capture, WalIndex, publish, snapshot",
         "PageStore, hideSqliteCommits, WalIndex, backfilled, SQLite restarted the WAL"
     })
+    @Full
     void simulationCatchesMissingCall(String type, String method, String calledType, String called, String symptom)
             throws Exception {
         assertCaught(

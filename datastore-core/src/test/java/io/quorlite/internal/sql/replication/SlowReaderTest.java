@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -61,6 +62,7 @@ class SlowReaderTest {
     }
 
     @Test
+    @Full
     void activeReaderIsAbortedAtTheQuotaAndWritesContinue() throws Exception {
         store.databases().quotaBytes(24 * MIB);
         try (Connection connection = connect();
@@ -80,6 +82,7 @@ class SlowReaderTest {
     }
 
     @Test
+    @Full
     void runningQueryIsAbortedAtTheQuota() throws Exception {
         store.databases().quotaBytes(24 * MIB);
         try (Connection connection = connect();

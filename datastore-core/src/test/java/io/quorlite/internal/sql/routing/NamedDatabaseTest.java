@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -75,6 +76,7 @@ class NamedDatabaseTest {
 
     /** The transaction holds 9 MiB of BLOBs and a bulk insert. */
     @Test
+    @Full
     void acceptsLargeTransactions() throws Exception {
         try (Datastore store = open("one");
                 Connection connection = store.databases().dataSource("app").getConnection();

@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,7 @@ class CommitDelayTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 16, 128})
+    @Full
     void busyClientsShareOneGroup(int clients) {
         assertThat(closedLoop(clients, false)).as("without the delay").isGreaterThan(1.7 * REPLICATION_NANOS);
         assertThat(closedLoop(clients, true)).isLessThan(1.1 * REPLICATION_NANOS);

@@ -196,6 +196,7 @@ class HranaProtocolTest extends HranaFixture {
 
     @Test
     @RealTime
+    @Full
     void disconnectCancelsStatementAndRollsBack() throws Exception {
         client.run("BEGIN IMMEDIATE", "INSERT INTO t VALUES (1)");
         HttpRequest endless = client.request(

@@ -20,9 +20,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class HranaSocketTest extends HranaFixture {
+    private final List<WebSocket> sockets = new ArrayList<>();
+
+    /** Disconnects the clients, because a stopping server would wait two seconds for them. */
+    @AfterEach
+    void abortSockets() {
+        sockets.forEach(WebSocket::abort);
+    }
+
     /** A client with one WebSocket. It reads only while a test waits for a message. */
     private final class Socket implements WebSocket.Listener {
         final WebSocket socket;
@@ -35,6 +44,7 @@ class HranaSocketTest extends HranaFixture {
         Socket(WebSocket.Builder builder, String path) {
             socket = builder.buildAsync(URI.create("ws://127.0.0.1:" + server.port() + path), this)
                     .join();
+            sockets.add(socket);
         }
 
         Socket() {

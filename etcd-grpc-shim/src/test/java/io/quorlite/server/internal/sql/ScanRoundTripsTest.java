@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.jdbc.session.internal.grpc.MemberRole;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Counts the round trips in which the remote driver reads a result from a real store. */
 @Timeout(120)
 @RealTime
+@Full
 class ScanRoundTripsTest {
     private static String numbers(int rows, String value) {
         return "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < %d) SELECT i, %s FROM n"

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.TestKeys;
 import java.security.KeyPair;
@@ -29,6 +30,7 @@ class PemTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"EC", "RSA", "RSASSA-PSS", "Ed25519"})
+    @Full
     void readsAPkcs8KeyAfterOtherBlocks(String algorithm) throws Exception {
         PrivateKey key = TestKeys.of(algorithm).getPrivate();
 

@@ -12,6 +12,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,6 +92,7 @@ class CopierTest {
 
     @Test
     @RealTime
+    @Full
     void keepsShortLeasesAliveUntilTheCopyEnds() {
         long lease = from.store().grantLease(77, 1000).join().id();
         from.put(Bytes.utf8("a"), Bytes.EMPTY, lease);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.http.Json;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Prometheus;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -66,6 +67,7 @@ class ExportedFileTest {
 
     /** The resource {@code rules-test.yml} specifies which alerts must and must not fire. */
     @Test
+    @Full
     void alertRulesFireOnlyWhenExpected() throws Exception {
         Optional<Path> promtool = Prometheus.program("promtool");
         assumeTrue(promtool.isPresent(), Prometheus.MISSING);

@@ -53,6 +53,7 @@ class LauncherTest {
     }
 
     @Test
+    @Full
     void secondNameAppearsInHelpHintsAndCompletionButNotInJsonOrPaths() throws Exception {
         String directory = folder.resolve("node-agent").toString();
 

@@ -216,6 +216,7 @@ class EtcdOverTlsTest {
     }
 
     @Test
+    @Full
     void etcdctlWorksWithTheFilesOfThePkiDirectory() throws Exception {
         assumeTrue(ETCDCTL.isPresent(), "no etcdctl: run .ci/install-etcd, or name its folder in QUORLITE_ETCD_BIN");
         PkiDirectory directory = new PkiDirectory(folder.resolve("pki"));

@@ -126,6 +126,7 @@ class SqlOverTlsTest {
     }
 
     @Test
+    @Full
     void acceptsKeyInOpenSslFormatAndTransfersLargeValues() throws Exception {
         Credentials client = pki.client();
         String url = as(client);
