@@ -29,8 +29,23 @@
             <formatAnnotations/>
           </java>
         </configuration>
-        <executions><execution><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dchecks: see pom.xml -->
+    <profile>
+      <id>checks</id>
+      <activation><property><name>checks</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

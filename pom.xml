@@ -75,10 +75,12 @@
     <sources.phase>install</sources.phase>
     <!-- an order in which a module's longest tests do not run last, while the other JVMs are idle -->
     <test.order>alphabetical</test.order>
-    <!-- JVMs for the tests of a module -->
-    <test.forks>1</test.forks>
-    <!-- whether the compiler runs Error Prone and NullAway; the profile checks sets it -->
-    <compiler.checks>false</compiler.checks>
+    <!-- JVMs for the tests of a module. Each JVM takes seconds to warm up, so many JVMs pay off only for the slow tests, which mostly wait. -->
+    <test.forks.quick>1</test.forks.quick>
+    <test.forks.full>1</test.forks.full>
+    <test.forks>${test.forks.quick}</test.forks>
+    <!-- the test classes that only read the sources or the compiled classes; they run with -Dchecks, or if -Dtest names them -->
+    <test.static>ArchitectureTest,NamesInDocsTest,OneVersionTest</test.static>
   </properties>
 
   <dependencyManagement>
@@ -237,23 +239,14 @@
         </executions>
       </plugin>
 
-      <!-- The compiler skips a class that is up to date, even if a build without checks, such as the launcher's, has compiled it. Such a build
-           therefore deletes a marker file, and a build with checks compiles everything again if the marker is missing. -->
+      <!-- The launchers take every jar in lib, so the old versions of updated dependencies must go. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>unchecked-classes</id><phase>initialize</phase><goals><goal>run</goal></goals>
+            <id>old-dependencies</id><phase>initialize</phase><goals><goal>run</goal></goals>
             <configuration>
-              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
-                <property name="marker" value="${project.build.directory}/classes-checked"/>
-                <available property="checked" file="${marker}"/>
-                <delete unless:true="${compiler.checks}" file="${marker}" quiet="true"/>
-                <sequential if:true="${compiler.checks}" unless:set="checked">
-                  <delete><fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class"/></delete>
-                  <touch file="${marker}" verbose="false"/>
-                </sequential>
-                <!-- The launchers take every jar in lib, so the old versions of updated dependencies must go. -->
+              <target xmlns:unless="ant:unless">
                 <property name="versions" value="${project.build.directory}/lib-versions"/>
                 <uptodate property="same.versions" srcfile="${maven.multiModuleProjectDirectory}/pom.xml" targetfile="${versions}"/>
                 <sequential unless:set="same.versions">
@@ -295,6 +288,8 @@
           </systemPropertyVariables>
           <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
           <excludedGroups>${test.excluded}</excludedGroups>
+          <!-- The second pattern is Surefire's default: a nested class runs with its outer class. -->
+          <excludes><exclude>${test.static}</exclude><exclude>**/*$*</exclude></excludes>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.forks}</forkCount>
           <reuseForks>true</reuseForks>
@@ -332,13 +327,38 @@
   </build>
 
   <profiles>
-    <!-- Everywhere but with -Dnode.only, by which the launcher builds a node in a fresh clone: it fetches and compiles neither tests nor checks. -->
+    <!-- -Dchecks: the static checks in place of the other tests; .ci/check uses it. The property also activates api-compatibility and the formatter. -->
     <profile>
       <id>checks</id>
-      <activation><property><name>!node.only</name></property></activation>
-      <properties><compiler.checks>true</compiler.checks></properties>
+      <activation><property><name>checks</name></property></activation>
+      <properties>
+        <test>${test.static}</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <checked.marker>${project.build.directory}/classes-checked</checked.marker>
+      </properties>
       <build>
         <plugins>
+          <!-- The compiler skips a class that is up to date, even if a build without checks has compiled it. A marker file therefore records
+               the end of the last checked compilation, and a module with a newer class is compiled again. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unchecked-classes</id><phase>initialize</phase><goals><goal>run</goal></goals>
+                <configuration>
+                  <target xmlns:unless="ant:unless">
+                    <fileset id="classes" dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class"/>
+                    <uptodate property="checked" targetfile="${checked.marker}"><srcfiles refid="classes"/></uptodate>
+                    <delete unless:set="checked"><fileset refid="classes"/></delete>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
+                <id>checked-classes</id><phase>process-test-classes</phase><goals><goal>run</goal></goals>
+                <configuration><target><touch file="${checked.marker}" verbose="false"/></target></configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
             <configuration>
@@ -368,6 +388,7 @@
         <module>benchmarks</module>
       </modules>
     </profile>
+    <!-- -Dnode.only: neither fetches nor compiles the tests; the launcher uses it to build a node in a fresh clone -->
     <profile>
       <id>node-only</id>
       <activation><property><name>node.only</name></property></activation>
@@ -380,7 +401,7 @@
     <profile>
       <id>api-compatibility</id>
       <activation>
-        <property><name>!node.only</name></property>
+        <property><name>checks</name></property>
         <file><exists>${basedir}/src/test/api-baseline.jar</exists></file>
       </activation>
       <build>
@@ -420,6 +441,7 @@
       <properties>
         <test.share>0.15</test.share>
         <test.excluded>hunt</test.excluded>
+        <test.forks>${test.forks.full}</test.forks>
       </properties>
     </profile>
 
@@ -429,6 +451,7 @@
       <properties>
         <test.share>1</test.share>
         <test.excluded>none</test.excluded>
+        <test.forks>${test.forks.full}</test.forks>
         <test.reruns>0</test.reruns>
       </properties>
     </profile>
@@ -445,7 +468,7 @@
       <modules><module>dist</module></modules>
     </profile>
 
-    <!-- -Dsecond.jdk=<its home>: repeats the quick tests with the annotation JdkSensitive on another JDK -->
+    <!-- -Dsecond.jdk=<its home>: repeats the tests with the annotation JdkSensitive on another JDK -->
     <profile>
       <id>second-jdk</id>
       <activation><property><name>second.jdk</name></property></activation>
@@ -461,7 +484,6 @@
                   <environmentVariables><JAVA_HOME>${second.jdk}</JAVA_HOME></environmentVariables>
                   <reportsDirectory>${project.build.directory}/surefire-reports-second-jdk</reportsDirectory>
                   <groups>jdk-sensitive</groups>
-                  <excludedGroups>full,hunt</excludedGroups>
                   <!-- each further JVM would take longer to warm up than to run its share of these tests -->
                   <forkCount>1</forkCount>
                   <systemPropertyVariables><test.share>0.1</test.share></systemPropertyVariables>

@@ -15,7 +15,8 @@
   <properties>
     <module.name>io.quorlite.datastore</module.name>
     <!-- this module's tests mostly wait, and use little CPU -->
-    <test.forks>6</test.forks>
+    <test.forks.full>6</test.forks.full>
+    <test.forks.quick>3</test.forks.quick>
     <test.order>reversealphabetical</test.order>
   </properties>
 

@@ -14,7 +14,7 @@
 
   <properties>
     <module.name>io.quorlite.jdbc</module.name>
-    <test.forks>2</test.forks>
+    <test.forks.full>2</test.forks.full>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@
 
   <properties>
     <module.name>io.quorlite.testkit</module.name>
-    <test.forks>4</test.forks>
+    <test.forks.full>4</test.forks.full>
     <test.order>reversealphabetical</test.order>
   </properties>
 

@@ -15,7 +15,8 @@
   <properties>
     <module.name>io.quorlite.etcd</module.name>
     <!-- this module's tests spend about half of their time waiting -->
-    <test.forks>3</test.forks>
+    <test.forks.full>3</test.forks.full>
+    <test.forks.quick>2</test.forks.quick>
     <test.order>reversealphabetical</test.order>
   </properties>
 

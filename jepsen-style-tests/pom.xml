@@ -15,7 +15,7 @@
   <properties>
     <module.name>io.quorlite.faults</module.name>
     <maven.deploy.skip>true</maven.deploy.skip> <!-- useful only in a clone -->
-    <test.forks>2</test.forks>
+    <test.forks.full>2</test.forks.full>
   </properties>
 
   <dependencyManagement>

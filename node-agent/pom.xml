@@ -15,7 +15,8 @@
   <properties>
     <module.name>io.quorlite.agent</module.name>
     <maven.deploy.skip>true</maven.deploy.skip> <!-- published in the release archive, not as a library -->
-    <test.forks>4</test.forks>
+    <test.forks.full>4</test.forks.full>
+    <test.forks.quick>2</test.forks.quick>
   </properties>
 
   <dependencies>

@@ -14,7 +14,8 @@
 
   <properties>
     <module.name>io.quorlite.node</module.name>
-    <test.forks>4</test.forks>
+    <test.forks.full>4</test.forks.full>
+    <test.forks.quick>2</test.forks.quick>
   </properties>
 
   <dependencies>

@@ -1,4 +1,4 @@
-# Runs .ci/run for every push and pull request, and .ci/hunt and .ci/acceptance once a week.
+# Runs the shards of .ci/run for every push and pull request, and .ci/hunt and .ci/acceptance once a week.
 name: CI
 
 on:
@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: ${{ fromJSON(github.event_name == 'schedule' && '["hunt", "acceptance"]' || '["gate"]') }}
+        job: ${{ fromJSON(github.event_name == 'schedule' && '["hunt", "acceptance"]' || '["core", "server", "cluster", "release"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The scripts in .ci install their tools with apt-get, so they need Debian and root.
@@ -66,9 +66,9 @@ jobs:
           init-shell: none
 
       # The runner overrides HOME, but Maven keeps its repository in the account's home, and scripts expect both to agree.
-      - name: Run the gate
-        if: matrix.job == 'gate'
-        run: HOME=/root .ci/run
+      - name: Run a shard of the gate
+        if: github.event_name != 'schedule'
+        run: HOME=/root .ci/run ${{ matrix.job }}
 
       - name: Search for rare failures
         if: matrix.job == 'hunt'
@@ -112,4 +112,4 @@ jobs:
           distribution: temurin
           java-version: "21"
       - shell: bash
-        run: ./mvnw -B -ntp package -P 'full,!checks' -pl quorlite-spring-boot-starter -am -Dtest=StarterTest,PortabilityTest -Dsurefire.failIfNoSpecifiedTests=false
+        run: ./mvnw -B -ntp package -Pfull -pl quorlite-spring-boot-starter -am -Dtest=StarterTest,PortabilityTest -Dsurefire.failIfNoSpecifiedTests=false

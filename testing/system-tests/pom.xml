@@ -18,7 +18,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- These tests mostly wait for other processes. -->
-    <test.forks>3</test.forks>
+    <test.forks.full>3</test.forks.full>
     <skipTests>false</skipTests>
     <!-- Keeps the CDS archive of the build under test out of the user's cache. -->
     <agent.cache>${project.build.directory}/classes-cache</agent.cache>

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks a quick test of behaviour that can differ between JDKs: TLS and cryptography, reflection, native code, modules, threads, file and
+ * Marks a test of behaviour that can differ between JDKs: TLS and cryptography, reflection, native code, modules, threads, file and
  * socket I/O, or number formats. {@code -Dsecond.jdk} repeats only these tests on another JDK.
  */
 @Tag("jdk-sensitive")
