@@ -1,10 +1,14 @@
-package io.quorlite.datastore;
+package io.quorlite.datastore.releases;
 
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.auth.Caller;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EncryptedBackup;
 import io.quorlite.internal.backup.Passphrase;

@@ -1,10 +1,14 @@
-package io.quorlite.datastore;
+package io.quorlite.datastore.releases;
 
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.DatabasesTest;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.HashResult;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.testing.JdkSensitive;

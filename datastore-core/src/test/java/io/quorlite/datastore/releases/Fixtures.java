@@ -1,4 +1,4 @@
-package io.quorlite.datastore;
+package io.quorlite.datastore.releases;
 
 import io.quorlite.testing.Directories;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.quorlite.datastore;
+package io.quorlite.datastore.releases;
 
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
@@ -6,6 +6,11 @@ import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.auth.Caller;
+import io.quorlite.datastore.DatabasesTest;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.HashResult;
+import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.sql.storage.SqlFile;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.members.Release;
