@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Full
 class SqlRestartTest {
     private static final String SQL = "db/sql";
+    private static final String FIRST_SEGMENT = "raft/log/00000000000000000001.segment";
     private static final List<String> KEYS = List.of("db/quorlite.db", "db/quorlite.db-wal", "db/quorlite.db-shm");
 
     @TempDir
@@ -108,7 +109,11 @@ class SqlRestartTest {
         try (Datastore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
             LoopbackCluster.put(store, "key", "value");
-            get(store.compactLog());
+            // A background write during a compaction keeps the segment, from which a start would rebuild the database.
+            await("the deletion of the first segment", () -> {
+                get(store.compactLog());
+                return Files.notExists(later.resolve(FIRST_SEGMENT));
+            });
         }
         Path keys = later.resolve(KEYS.get(0));
         Path right = temp.resolve("right");
@@ -118,6 +123,25 @@ class SqlRestartTest {
 
         delete(keys);
         Files.move(right, keys);
+        assertGoesOn(later);
+    }
+
+    @Test
+    void rebuildsLostKeysIfCompactedLogStillHasItsFirstSegment() throws Exception {
+        long revision;
+        try (Datastore store = Datastore.open(
+                DatastoreConfig.builder(later).name("one").logTailEntries(1).build())) {
+            await("a leader", () -> store.status().replication().isLeader());
+            revision = LoopbackCluster.put(store, "key", "value");
+            get(store.compactLog());
+        }
+        assertThat(later.resolve(FIRST_SEGMENT)).exists();
+        Files.delete(later.resolve(KEYS.get(0)));
+
+        try (Datastore store = open(later)) {
+            assertThat(LoopbackCluster.put(store, "key", "next")).isEqualTo(revision + 1);
+        }
+        assertThat(later.resolve("raft.damaged-1")).exists();
         assertGoesOn(later);
     }
 
