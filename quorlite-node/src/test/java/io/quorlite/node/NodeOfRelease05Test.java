@@ -4,6 +4,7 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -12,6 +13,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -47,6 +49,13 @@ class NodeOfRelease05Test {
         try (QuorliteNode first = node("n1").start()) {
             assertData(first);
             assertThat(first.store().version().current()).isEqualTo(new Release(0, 5));
+            Polling.await(
+                    "the renewal of the fixture's certificate, if it has expired",
+                    () -> Pem.certificates(Files.readString(folder.resolve("n1/pki/node.crt")))
+                            .get(0)
+                            .getNotAfter()
+                            .toInstant()
+                            .isAfter(Instant.now()));
 
             try (QuorliteNode second =
                     node("n2").join(first.createJoinToken(WAIT, 1)).start()) {
