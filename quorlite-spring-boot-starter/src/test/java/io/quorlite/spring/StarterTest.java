@@ -11,6 +11,7 @@ import io.quorlite.locks.Locks;
 import io.quorlite.node.QuorliteNode;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import org.springframework.core.env.MapPropertySource;
 @RealTime
 @Timeout(300)
 @Full
+@JdkSensitive
 class StarterTest {
     private final Deque<AnnotationConfigApplicationContext> started = new ConcurrentLinkedDeque<>();
     private final Map<String, List<Integer>> ports = new HashMap<>();

@@ -8,6 +8,7 @@ import io.quorlite.locks.Locks;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.File;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a cluster in a class loader of its own, as an application server or a reloading framework does. */
 @RealTime
 @Full
+@JdkSensitive
 class ClassLoaderTest {
     /** The application. */
     public static final class Guest {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.GeneratedValue;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Full
+@JdkSensitive
 public class HibernateTest extends FrameworkTest {
     @Entity
     @Table(name = "person")

@@ -18,6 +18,7 @@ import io.quorlite.etcd.proto.rpc.AuthUserGrantRoleRequest;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.TestKeys;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RealTime
 @SafetyVerdict
 @Full
+@JdkSensitive
 class JwtCompatibilityTest {
     @TempDir
     Path folder;
