@@ -47,7 +47,7 @@
     <gson.version>2.15.0</gson.version>
 
     <error-prone.version>2.42.0</error-prone.version>  <!-- newer ones need JDK 21 to run -->
-    <!-- Warnings fail no build and double the compile time; -Derror-prone.options= shows them. -->
+    <!-- Warnings fail no build and double the compile time; .ci/check -Derror-prone.options= shows them. -->
     <error-prone.options>-XepDisableAllWarnings</error-prone.options>
     <nullaway.version>0.14.3</nullaway.version>
     <junit.version>6.1.3</junit.version>
