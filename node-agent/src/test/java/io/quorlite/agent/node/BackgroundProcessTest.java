@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,26 @@ final class BackgroundProcessTest {
         assertThat(background.process())
                 .as("nor is it with a lock that nobody holds")
                 .isEmpty();
+    }
+
+    /** A stopping node deletes its PID file while commands such as {@code leave} look for its process. */
+    @Test
+    void toleratesConcurrentDeletionOfPidFile() throws Exception {
+        FutureTask<Boolean> deletions = new FutureTask<>(() -> {
+            for (int i = 0; i < 3_000; i++) {
+                Files.delete(folder.pid());
+                Files.createFile(folder.pid());
+            }
+            return true;
+        });
+        new Thread(deletions).start();
+        try {
+            do {
+                assertThat(background.process()).isEmpty();
+            } while (!deletions.isDone());
+        } finally {
+            deletions.get();
+        }
     }
 
     @Test

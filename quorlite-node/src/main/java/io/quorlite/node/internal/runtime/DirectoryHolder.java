@@ -2,10 +2,12 @@ package io.quorlite.node.internal.runtime;
 
 import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +59,7 @@ public final class DirectoryHolder {
         Path real = lock.toRealPath();
         try (Stream<Path> descriptors = Files.list(Path.of("/proc", String.valueOf(pid), "fd"))) {
             return descriptors.anyMatch(descriptor -> isLinkTo(descriptor, real));
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             return false; // the process has exited or belongs to another user
         }
     }
@@ -83,8 +85,8 @@ public final class DirectoryHolder {
                     Files.readString(folder.pid(), StandardCharsets.ISO_8859_1).strip());
             boolean holds = isKnown() ? holds(pid, folder.root()) : mayBeAgent(pid);
             return ProcessHandle.of(pid).filter(process -> holds && isRunning(process));
-        } catch (NumberFormatException e) {
-            return Optional.empty();
+        } catch (NumberFormatException | NoSuchFileException e) {
+            return Optional.empty(); // a starting node has not filled the file yet, or a stopping node has deleted it
         }
     }
 
