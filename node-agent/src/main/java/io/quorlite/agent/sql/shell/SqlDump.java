@@ -2,7 +2,10 @@ package io.quorlite.agent.sql.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorlite.internal.sql.statement.ReservedNames;
+import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.internal.SqlText;
+import io.quorlite.jdbc.session.internal.SqlTokens;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.sql.Connection;
@@ -12,10 +15,13 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The shell command {@code .dump}, which prints a database as an SQL script in the format of {@code sqlite3}. Not thread-safe. */
@@ -23,7 +29,17 @@ final class SqlDump {
     /** The number of rows between checks for a cancellation or a closed output pipe. */
     private static final int CHECK_ROWS = 1_000;
 
-    private record SchemaEntry(String type, String name, String sql) {
+    /** The most bytes of TEXT and BLOB values in one statement. In hex, they fit a node's limit of 1,000,000 bytes of SQL. */
+    private static final int STATEMENT_VALUE_BYTES_MAX = 384 << 10;
+
+    private static final List<String> ROWID_NAMES = List.of("rowid", "_rowid_", "oid");
+
+    /** Matches the definition of a virtual table whose module reports all its shadow tables to SQLite. */
+    private static final Pattern BUILT_IN_MODULE = Pattern.compile("(?i)\\bUSING\\s+(fts[345]|rtree)");
+
+    private static final Pattern CHECK = Pattern.compile("(?i)\\bCHECK\\b");
+
+    private record SchemaEntry(String type, String name, String table, String sql) {
         boolean isTable() {
             return type.equals("table");
         }
@@ -70,18 +86,62 @@ final class SqlDump {
                     "No stored table or view matches " + String.join(" or ", patterns) + ".",
                     "See: .tables");
         }
+        entries.forEach(SqlDump::requireExactDefinition);
         out.accept("PRAGMA foreign_keys=OFF;");
         out.accept("BEGIN TRANSACTION;");
         boolean complete = false;
         try {
             printAll(entries);
+            if (patterns.isEmpty()) {
+                printSettings();
+            }
             complete = true;
         } finally {
             out.accept(complete ? "COMMIT;" : "ROLLBACK; -- the dump is incomplete");
         }
     }
 
+    private static void requireExactDefinition(SchemaEntry entry) {
+        for (SqlTokens tokens = new SqlTokens(entry.sql); tokens.next(); ) {
+            if (entry.sql.substring(tokens.start(), tokens.end()).contains("\r\n")) {
+                throw inexact(entry.name, "its definition has a quoted CRLF, which a script would load as LF");
+            }
+        }
+    }
+
+    private static AgentException inexact(String name, String reason) {
+        return new AgentException(
+                ExitCode.USAGE,
+                "NOT_DUMPABLE",
+                "Cannot dump " + name + ": " + reason + ".",
+                "For an exact copy, run: node-agent sql export DATABASE FILE");
+    }
+
+    private void printSettings() throws SQLException {
+        for (String pragma : List.of("PRAGMA user_version", "PRAGMA application_id")) {
+            String value = column(pragma).get(0);
+            if (!value.equals("0")) {
+                out.accept(pragma + "=" + value + ";");
+            }
+        }
+        try (Statement statement = connection.createStatement()) {
+            if (statement.execute("PRAGMA quorlite_foreign_keys")) { // plain SQLite returns no result
+                try (ResultSet setting = statement.getResultSet()) {
+                    if (setting.next() && !setting.getBoolean(1)) {
+                        out.accept("PRAGMA quorlite_foreign_keys=OFF;");
+                    }
+                }
+            }
+        }
+    }
+
     private void printAll(List<SchemaEntry> entries) throws SQLException {
+        // Stored rows may violate a CHECK, for example after an import.
+        boolean hasChecks =
+                entries.stream().anyMatch(entry -> CHECK.matcher(entry.sql).find());
+        if (hasChecks) {
+            out.accept("PRAGMA ignore_check_constraints=ON;");
+        }
         boolean editsSchema = entries.stream().anyMatch(SchemaEntry::isVirtual);
         if (editsSchema) {
             out.accept("PRAGMA writable_schema=ON;");
@@ -105,53 +165,130 @@ final class SqlDump {
         if (editsSchema) {
             out.accept("PRAGMA writable_schema=RESET;");
         }
+        if (hasChecks) {
+            out.accept("PRAGMA ignore_check_constraints=OFF;");
+        }
     }
 
     /** Returns the selected objects, tables first. A table's indexes, triggers and shadow tables are selected with it. */
     private List<SchemaEntry> entries(List<String> patterns) throws SQLException {
-        List<String> conditions = new ArrayList<>();
-        for (String pattern : patterns.isEmpty() ? List.of("%") : patterns) {
-            conditions.add("""
-    e.tbl_name LIKE %1$s OR e.name IN (SELECT s.name FROM pragma_table_list s, pragma_table_list v
-    WHERE s.type = 'shadow' AND v.type = 'virtual' AND v.name LIKE %1$s AND instr(s.name, v.name || '_') = 1)""".formatted(text(pattern)));
-        }
         List<SchemaEntry> entries = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(
-                        "SELECT type, name, sql FROM sqlite_schema e WHERE sql NOT NULL AND name NOT GLOB 'sqlite_*' AND ("
-                                + String.join(" OR ", conditions) + ")")) {
+                        "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT GLOB 'sqlite_*'")) {
             while (rows.next()) {
-                entries.add(new SchemaEntry(rows.getString(1), rows.getString(2), rows.getString(3)));
+                entries.add(
+                        new SchemaEntry(rows.getString(1), rows.getString(2), rows.getString(3), rows.getString(4)));
             }
+        }
+        if (!patterns.isEmpty()) {
+            Set<String> selected = selectedTables(patterns, entries);
+            entries.removeIf(entry -> !selected.contains(entry.table));
         }
         entries.sort(Comparator.comparing(entry -> entry.isTable() ? 0 : entry.type.equals("trigger") ? 2 : 1));
         return entries;
     }
 
+    /**
+     * Returns the tables and views that match a pattern, and their shadow tables. An extension need not report its
+     * shadow tables, so all tables that are named after its virtual table count.
+     */
+    private Set<String> selectedTables(List<String> patterns, List<SchemaEntry> entries) throws SQLException {
+        Set<String> selected = new HashSet<>();
+        for (String pattern : patterns) {
+            selected.addAll(column("SELECT tbl_name FROM sqlite_schema WHERE tbl_name LIKE " + text(pattern)));
+        }
+        for (SchemaEntry entry : entries) {
+            if (entry.isVirtual() && selected.contains(entry.name)) {
+                String types = BUILT_IN_MODULE.matcher(entry.sql).find() ? "= 'shadow'" : "<> 'view'";
+                selected.addAll(column("SELECT name FROM pragma_table_list WHERE type " + types + " AND instr(name, "
+                        + text(entry.name + "_") + ") = 1"));
+            }
+        }
+        return selected;
+    }
+
+    /** Returns the name by which SQL reaches a table's implicit rowid; null if there is none, or if a column holds the rowid. */
+    private @Nullable String implicitRowid(String table) throws SQLException {
+        boolean implicit = !column("""
+                SELECT 1 FROM pragma_table_list WHERE schema = 'main' AND name = %1$s AND NOT wr
+                AND EXISTS(SELECT 1 FROM pragma_table_info(%1$s, 'main') WHERE pk)
+                    = EXISTS(SELECT 1 FROM pragma_index_list(%1$s, 'main') WHERE origin = 'pk')""".formatted(text(table))).isEmpty();
+        List<String> taken = new Catalog(connection).columns("main", table, true);
+        return ROWID_NAMES.stream()
+                .filter(name -> implicit && taken.stream().noneMatch(name::equalsIgnoreCase))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Prints a table's rows. Virtual tables refer to rowids, so a row has its rowid unless SQLite would assign the same. */
     private void printRows(String table) throws SQLException {
+        List<String> names = new Catalog(connection)
+                .columns("main", table, false).stream().map(Names::quoted).toList();
+        String rowidName = implicitRowid(table);
+        String into = "INSERT INTO " + Names.quoted(table);
+        String staging = "temp." + Names.quoted("large values of " + table);
+        boolean staged = false;
+        long lastRowid = 0;
         // Read TEXT and BLOB values as bytes, prefixed with 't' or 'b' for the type, because the driver would replace
         // invalid UTF-8 in a string.
-        List<String> columns =
-                column("SELECT name FROM pragma_table_xinfo(" + text(table) + ", 'main') WHERE hidden = 0").stream()
-                        .map(name ->
-                                "CASE typeof(%1$s) WHEN 'text' THEN CAST('t' || %1$s AS BLOB) WHEN 'blob' THEN CAST('b' || %1$s AS BLOB) ELSE %1$s END"
-                                        .formatted(Names.quoted(name)))
-                        .toList();
+        List<String> columns = names.stream()
+                .map(name ->
+                        "CASE typeof(%1$s) WHEN 'text' THEN CAST('t' || %1$s AS BLOB) WHEN 'blob' THEN CAST('b' || %1$s AS BLOB) ELSE %1$s END"
+                                .formatted(name))
+                .toList();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(
-                        "SELECT " + String.join(",", columns) + " FROM main." + Names.quoted(table) + " NOT INDEXED")) {
+                        "SELECT " + String.join(",", columns) + (rowidName == null ? "" : "," + rowidName)
+                                + " FROM main." + Names.quoted(table) + " NOT INDEXED")) {
             for (long count = 0; rows.next(); count++) {
                 if (count % CHECK_ROWS == 0 && stopped.getAsBoolean()) {
                     throw new AgentException(
                             ExitCode.USAGE, "CANCELLED", "The dump was interrupted, and is incomplete.", "");
                 }
-                StringJoiner insert = new StringJoiner(",", "INSERT INTO " + Names.quoted(table) + " VALUES(", ");");
+                long rowid = rowidName == null ? lastRowid + 1 : rows.getLong(columns.size() + 1);
+                String start = rowid == lastRowid + 1
+                        ? " VALUES("
+                        : "(" + rowidName + "," + String.join(",", names) + ") VALUES(" + rowid + ",";
+                lastRowid = rowid;
+                StringJoiner insert = new StringJoiner(",", into + start, ");");
+                int inlineBytes = 0;
                 for (int i = 1; i <= columns.size(); i++) {
-                    insert.add(literal(rows.getObject(i)));
+                    Object value = rows.getObject(i);
+                    if (value instanceof byte[] tagged && inlineBytes + tagged.length > STATEMENT_VALUE_BYTES_MAX) {
+                        if (!staged) {
+                            out.accept("CREATE TABLE " + staging + "(i INTEGER PRIMARY KEY,v);");
+                            staged = true;
+                        }
+                        insert.add(printInChunks(staging, i, tagged));
+                    } else {
+                        inlineBytes += value instanceof byte[] small ? small.length : 0;
+                        insert.add(literal(value));
+                    }
                 }
                 out.accept(insert.toString());
             }
+        } catch (SQLException e) {
+            if (Condition.TOO_LARGE.sqlState().equals(e.getSQLState())) {
+                throw inexact(table, "its rows exceed a limit (" + e.getMessage() + ")");
+            }
+            throw e;
         }
+        if (staged) {
+            out.accept("DROP TABLE " + staging + ";");
+        }
+    }
+
+    /** Prints the statements that assemble a large value in a temporary table, and returns an expression for the value. */
+    private String printInChunks(String staging, int column, byte[] tagged) {
+        out.accept("REPLACE INTO " + staging + " VALUES(" + column + ",x'');");
+        for (int at = 1; at < tagged.length; at += STATEMENT_VALUE_BYTES_MAX) {
+            byte[] chunk = Arrays.copyOfRange(tagged, at, Math.min(tagged.length, at + STATEMENT_VALUE_BYTES_MAX));
+            out.accept(
+                    "UPDATE " + staging + " SET v=CAST(v||" + CellText.of(chunk) + " AS BLOB) WHERE i=" + column + ";");
+        }
+        return "(SELECT " + (tagged[0] == 't' ? "CAST(v AS TEXT)" : "v") + " FROM " + staging + " WHERE i=" + column
+                + ")";
     }
 
     /** Prints the {@code AUTOINCREMENT} counter of a table, if it has one. */
@@ -186,12 +323,13 @@ final class SqlDump {
 
     /**
      * Returns an SQL expression for a TEXT value: a quoted literal or, if a script file or a terminal could alter any
-     * byte, a hex literal cast to TEXT.
+     * byte or the node would take the text for a reserved name, a hex literal cast to TEXT.
      */
     private static String text(byte[] bytes) {
         String text = new String(bytes, UTF_8);
-        boolean plain =
-                text.indexOf('\ufffd') < 0 && CellText.visible(text, true).equals(text);
+        boolean plain = text.indexOf('\ufffd') < 0
+                && CellText.visible(text, true).equals(text)
+                && !text.regionMatches(true, 0, ReservedNames.PREFIX, 0, ReservedNames.PREFIX.length());
         return plain ? "'" + text.replace("'", "''") + "'" : "CAST(" + CellText.of(bytes) + " AS TEXT)";
     }
 }

@@ -8,6 +8,8 @@ import io.quorlite.agent.sql.shell.Shell;
 import io.quorlite.agent.sql.shell.ShellSettings;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.testing.Full;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
@@ -15,12 +17,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the shell commands {@code .dump} and {@code .read} on replicated databases. */
 @Timeout(120)
@@ -92,6 +97,69 @@ class DumpAndReadTest {
                 .contains("VALUES(1,'new')", "by_note", "indexing")
                 .doesNotContain("search_data");
         assertThatThrownBy(() -> run("source", ".dump missing")).hasMessageContaining("matches missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "CREATE TABLE t(rowid PRIMARY KEY); INSERT INTO t(oid, rowid) VALUES (-3, 1), (-2, 2), (9, 3) | SELECT oid, * FROM t",
+                "CREATE TABLE t(a INTEGER PRIMARY KEY DESC); INSERT INTO t(oid, a) VALUES (5, 1) | SELECT oid, * FROM t",
+                "CREATE TABLE t(a); INSERT INTO t(oid, a) VALUES (2, 'fox'), (3, 'hen'); CREATE VIRTUAL TABLE f USING fts5(a, content=t);"
+                        + " INSERT INTO f(f) VALUES ('rebuild') | SELECT a FROM f('fox')",
+                "CREATE TABLE t(a CHECK (a > 0)); PRAGMA ignore_check_constraints = ON; INSERT INTO t VALUES (0);"
+                        + " PRAGMA ignore_check_constraints = OFF | SELECT a FROM t; PRAGMA ignore_check_constraints",
+                "CREATE TABLE t AS SELECT concat('_', 'Quorlite') AS a | SELECT a FROM t",
+                "PRAGMA user_version = 3; PRAGMA application_id = 4; PRAGMA quorlite_foreign_keys = OFF"
+                        + " | PRAGMA user_version; PRAGMA application_id; PRAGMA quorlite_foreign_keys"
+            })
+    void dumpLoadsExactly(String script, String query) throws Exception {
+        String expected = run("source", script + ";" + query);
+        assertThat(run("copy", run("source", ".dump") + query))
+                .isEqualTo(expected)
+                .isNotEmpty();
+    }
+
+    @Test
+    void dumpOfVirtualTableIncludesShadowTablesThatItsModuleDoesNotDeclare() throws Exception {
+        assertThat(run("source", """
+                CREATE TABLE v_chunks(a); CREATE TABLE vault(a); CREATE VIRTUAL TABLE f USING fts5(a); CREATE TABLE f_notes(a);
+                PRAGMA writable_schema = ON;
+                INSERT INTO sqlite_schema VALUES ('table', 'v', 'v', 0, 'CREATE VIRTUAL TABLE v USING absent(a)');
+                PRAGMA writable_schema = RESET;
+                .dump v f
+                """)).contains("v_chunks", "f_data").doesNotContain("vault", "f_notes");
+    }
+
+    @Test
+    @Full
+    void valuesThatExceedOneStatementLoadInQuorliteAndInSqlite() throws Exception {
+        String query = "SELECT typeof(a), typeof(b), * FROM t; SELECT name FROM sqlite_temp_schema;";
+        String expected = run(
+                "source",
+                "CREATE TABLE t(a, b); INSERT INTO t VALUES (randomblob(900000), replicate('€xy', 200000) || '€'),"
+                        + " (randomblob(300000), randomblob(300000));" + query);
+        String restore = run("source", ".dump") + query;
+        assertThat(run("copy", restore).equals(expected))
+                .as("equal in Quorlite")
+                .isTrue();
+        assertThat(run(DriverManager.getConnection("jdbc:sqlite::memory:"), restore)
+                        .equals(expected))
+                .as("equal in SQLite")
+                .isTrue();
+    }
+
+    @Test
+    void refusesDumpThatWouldNotLoadExactly() throws Exception {
+        try (Connection connection = store.databases().dataSource("source").getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE t(a DEFAULT 'x\r\ny')");
+        }
+        assertThatThrownBy(() -> run("source", ".dump"))
+                .hasMessageContaining("Cannot dump t")
+                .isInstanceOfSatisfying(
+                        AgentException.class, e -> assertThat(e.hint()).contains("sql export"));
     }
 
     @Test
