@@ -65,8 +65,8 @@ final class FileUpload {
         bytes += chunk.length;
     }
 
-    /** Checks the complete file for {@link ImportStatements#FINISH}, and returns its path. */
-    Path verify(List<SqlValue> parameters) throws SqlFailure {
+    /** Checks the complete file with {@link ImportCheck#run}, and returns its path. */
+    Path verify(List<SqlValue> parameters, boolean restores) throws SqlFailure {
         if (parameters.size() != 1 || !(parameters.get(0) instanceof SqlValue.Int size)) {
             throw wrongParameters(ImportStatements.FINISH, "the size of the file");
         }
@@ -78,7 +78,7 @@ final class FileUpload {
         ImportCheck check = leader.newImportCheck();
         runningCheck = check;
         try {
-            check.run(staged);
+            check.run(staged, restores);
         } finally {
             runningCheck = null;
         }

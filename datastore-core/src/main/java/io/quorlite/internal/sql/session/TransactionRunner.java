@@ -228,7 +228,8 @@ public final class TransactionRunner implements AutoCloseable {
                 upload.append(parameters);
                 continues = true;
             } else {
-                importFile(upload.verify(parameters), sql.equals(ImportStatements.REPLACE));
+                boolean restores = sql.equals(ImportStatements.REPLACE);
+                importFile(upload.verify(parameters, restores), restores);
             }
         } finally {
             if (!continues) {

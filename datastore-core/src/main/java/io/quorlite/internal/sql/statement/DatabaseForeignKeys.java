@@ -23,7 +23,9 @@ public final class DatabaseForeignKeys {
     public static final String IS_ON =
             "SELECT NOT EXISTS(SELECT 1 FROM main.sqlite_schema WHERE type = 'view' AND name = '" + VIEW + "')";
 
-    private static final String TURN_OFF = "CREATE VIEW IF NOT EXISTS main." + VIEW + " AS SELECT 1";
+    /** The statement that turns the setting off, also in a plain SQLite file. */
+    public static final String TURN_OFF = "CREATE VIEW IF NOT EXISTS main." + VIEW + " AS SELECT 1";
+
     private static final String TURN_ON = "DROP VIEW IF EXISTS main." + VIEW;
 
     private DatabaseForeignKeys() {}

@@ -2,6 +2,8 @@ package io.quorlite.internal.sql.statement;
 
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.StatementLimits;
+import io.quorlite.internal.sql.function.CollationGuard;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
@@ -63,6 +66,9 @@ public final class ImportCheck {
     /** Matches the findings of {@code PRAGMA integrity_check} about an index that differs from its table. */
     private static final Pattern INDEX_FINDING = Pattern.compile(" (from|in|of) index ");
 
+    private static final Pattern MISSING_EXTENSION =
+            Pattern.compile("(no such|unknown) (module|function|collation|tokenizer)");
+
     private final SqlExtensions extensions;
     private volatile boolean cancelled;
 
@@ -77,9 +83,11 @@ public final class ImportCheck {
     /**
      * Reads the whole file, without changing it.
      *
+     * @param restores whether the file comes back from a backup. Its content is then accepted as it was, for example
+     *     with rows that violate foreign keys
      * @throws SqlFailure if the file must not be imported; never reported as corruption of this member
      */
-    public void run(Path file) throws SqlFailure {
+    public void run(Path file, boolean restores) throws SqlFailure {
         try {
             checkHeader(file);
         } catch (IOException e) {
@@ -87,10 +95,11 @@ public final class ImportCheck {
         }
         LargeStack.run(() -> {
             try {
-                checkContent(file);
+                checkContent(file, restores);
             } catch (SQLException e) {
-                SqliteError error = SqliteError.of(e);
-                throw error.isInterrupt() ? SqlFailure.cancelled() : rejected(error.message());
+                throw cancelled
+                        ? SqlFailure.cancelled()
+                        : rejected(SqliteError.of(e).message());
             }
         });
     }
@@ -119,13 +128,15 @@ public final class ImportCheck {
         }
     }
 
-    private void checkContent(Path file) throws SQLException, SqlFailure {
+    private void checkContent(Path file, boolean restores) throws SQLException, SqlFailure {
         // Open the file like a write connection, with the same functions, so that its schema loads here only if it will
         // load there. A read-only connection would not even parse CHECK constraints.
         String url = "jdbc:sqlite:file:" + file.toAbsolutePath().toUri().getRawPath() + "?mode=rw";
         try (SQLiteConnection connection = (SQLiteConnection) new SQLiteConfig().createConnection(url);
-                SqlWriter writer = new SqlWriter(connection, extensions, new WriterFlags());
+                SqlWriter writer = new SqlWriter(connection, SqlExtensions.NONE, new WriterFlags());
                 Statement statement = writer.connection().createStatement()) {
+            CollationGuard collations = new CollationGuard(connection, writer.limits());
+            extensions.register(connection, collations);
             ProgressHandler.setHandler(connection, STEPS_PER_CANCEL_CHECK, new ProgressHandler() {
                 @Override
                 protected int progress() {
@@ -140,12 +151,87 @@ public final class ImportCheck {
             statement.execute("PRAGMA ignore_check_constraints = ON");
             checkSchema(connection);
             SchemaCheck.requireSafeDepth(connection);
-            checkPages(connection);
+            guarded(collations, () -> checkPages(connection));
             for (String table :
                     texts(connection, "SELECT DISTINCT tbl_name FROM main.sqlite_schema WHERE type = 'index'")) {
-                checkIndexes(connection, table);
+                try {
+                    guarded(collations, () -> checkIndexes(connection, table));
+                } catch (SQLException e) {
+                    // A backup must stay restorable if an index is too large to check with an application's collation.
+                    SqlFailure limit = writer.limits().explain(SqliteError.of(e));
+                    if (!restores || limit == null || limit.kind() != SqlFailure.Kind.TOO_LARGE) {
+                        throw e;
+                    }
+                }
+            }
+            if (!restores) {
+                checkReadable(connection);
+                guarded(collations, () -> checkForeignKeys(connection));
             }
         }
+    }
+
+    private interface Check {
+        void run() throws SQLException, SqlFailure;
+    }
+
+    private static void guarded(CollationGuard collations, Check check) throws SQLException, SqlFailure {
+        collations.beforeStep();
+        try {
+            check.run();
+        } finally {
+            collations.afterStep();
+        }
+    }
+
+    /** Rejects a virtual table or a value that the cluster could store, but that no client could read. */
+    private static void checkReadable(Connection connection) throws SQLException, SqlFailure {
+        String tables = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage ";
+        for (String table : texts(connection, tables + "= 0")) {
+            connection
+                    .prepareStatement("SELECT 1 FROM main." + quoted(table, "\""))
+                    .close();
+        }
+        for (String table : texts(connection, tables + "> 0")) {
+            List<String> columns =
+                    texts(connection, "SELECT name FROM pragma_table_info(" + quoted(table, "'") + ", 'main')");
+            String largest = columns.stream()
+                    .map(column -> "max(octet_length(" + quoted(column, "\"") + "))")
+                    .collect(Collectors.joining(", "));
+            try (Statement statement = connection.createStatement();
+                    ResultSet row = statement.executeQuery("SELECT " + largest + " FROM main." + quoted(table, "\""))) {
+                for (int i = 0; i < columns.size(); i++) {
+                    long bytes = row.getLong(i + 1);
+                    if (bytes > StatementLimits.VALUE_BYTES_MAX) {
+                        throw rejected(
+                                SQLiteErrorCode.SQLITE_TOOBIG,
+                                "a value in column " + columns.get(i) + " of table " + table + " is too large: " + bytes
+                                        + " bytes, and the limit is " + StatementLimits.VALUE_BYTES_MAX
+                                        + "; split it across several rows");
+                    }
+                }
+            }
+        }
+    }
+
+    private static void checkForeignKeys(Connection connection) throws SQLException, SqlFailure {
+        if (SqliteDatabase.queryLong(connection, DatabaseForeignKeys.IS_ON) == 0) {
+            return;
+        }
+        try (Statement statement = connection.createStatement();
+                ResultSet violation = statement.executeQuery("PRAGMA main.foreign_key_check")) {
+            if (violation.next()) {
+                throw rejected(
+                        SQLiteErrorCode.SQLITE_CONSTRAINT_FOREIGNKEY,
+                        "table " + violation.getString("table")
+                                + " violates a foreign key: some rows reference rows that do not exist in "
+                                + violation.getString("parent"));
+            }
+        }
+    }
+
+    private static String quoted(String text, String quote) {
+        return quote + text.replace(quote, quote + quote) + quote;
     }
 
     private static void checkSchema(Connection connection) throws SQLException, SqlFailure {
@@ -181,8 +267,7 @@ public final class ImportCheck {
     /** Compares a table with its indexes, which {@code quick_check} omits. SQLite reports a difference as corruption when a client changes the row. */
     private static void checkIndexes(Connection connection, String table) throws SQLException, SqlFailure {
         try {
-            for (String finding :
-                    texts(connection, "PRAGMA main.integrity_check('" + table.replace("'", "''") + "')")) {
+            for (String finding : texts(connection, "PRAGMA main.integrity_check(" + quoted(table, "'") + ")")) {
                 if (INDEX_FINDING.matcher(finding).find()) {
                     throw rejected(finding + "; run REINDEX on the file");
                 }
@@ -208,7 +293,14 @@ public final class ImportCheck {
     }
 
     private static SqlFailure rejected(String reason) {
-        return SqlFailure.ofStatement(SQLiteErrorCode.SQLITE_ERROR.code, "cannot import the file: " + reason);
+        String advice = MISSING_EXTENSION.matcher(reason).find()
+                ? "; add it to every node, with storage.sqlExtensions or in the embedding application"
+                : "";
+        return rejected(SQLiteErrorCode.SQLITE_ERROR, reason + advice);
+    }
+
+    private static SqlFailure rejected(SQLiteErrorCode code, String reason) {
+        return SqlFailure.ofStatement(code.code, "cannot import the file: " + reason);
     }
 
     /** Returns the client's error for a failed write or read of an uploaded file. */

@@ -115,6 +115,11 @@ public final class DatabaseCommands {
                 description = "The name of the target database, which must be new or empty.")
         String name = "";
 
+        @Option(
+                names = "--no-foreign-keys",
+                description = "Accept rows that violate foreign keys, and turn their enforcement off in the database.")
+        boolean noForeignKeys;
+
         @Override
         public ExitCode execute() throws IOException {
             ProgressLines lines = new ProgressLines(this);
@@ -126,11 +131,17 @@ public final class DatabaseCommands {
                 Map<String, Long> tables = transfer.contents();
                 lines.done("source", file + ", " + summary(tables) + ", " + Sizes.format(Files.size(file)));
                 transfer.requireEmpty();
+                if (noForeignKeys) {
+                    source.turnForeignKeysOff();
+                }
                 begun = true;
                 transfer.copy();
                 lines.done("copied", summary(tables) + " to the database " + name);
                 transfer.compare();
                 lines.done("compared", summary(tables) + ": identical");
+                if (noForeignKeys) {
+                    lines.say("Foreign keys are off. To check and enforce them:  PRAGMA quorlite_foreign_keys = ON");
+                }
                 lines.say("To use it:  " + suggest("sql", SqlCommand.openArguments(this, name)));
                 lines.result("DatabaseImport", new Imported(name, tables));
                 return ExitCode.OK;

@@ -103,8 +103,7 @@ public final class DatabasePlan implements AutoCloseable {
     }
 
     void addFile(String name, Path file) {
-        steps.add(
-                new Step(name, existing.contains(name), SqliteFile.openSaved(file, scratch.directory(), scratch::has)));
+        steps.add(new Step(name, existing.contains(name), SqliteFile.open(file, scratch.directory(), scratch::has)));
     }
 
     void addDrop(String name) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param columns the writable columns; generated columns are excluded
  * @param rowid the name by which SQL can select the implicit rowid, such as {@code _rowid_}; null if the table has no
  *     rowid or an INTEGER PRIMARY KEY column is its alias
- * @param key the columns that identify a row and define the read order
+ * @param scan the clause that makes SQLite read the table's own b-tree, and not an index
  * @param references the tables that this table's foreign keys reference
  * @param virtual whether this is a virtual table
  * @param index whether this is an external-content or contentless full-text table, which stores no rows
@@ -24,7 +24,7 @@ record SourceTable(
         String sql,
         List<String> columns,
         @Nullable String rowid,
-        List<String> key,
+        String scan,
         List<String> references,
         boolean virtual,
         boolean index,
@@ -39,10 +39,13 @@ record SourceTable(
                 : Stream.concat(Stream.of(rowid), columns.stream()).toList();
     }
 
-    /** Returns a query for all rows, in an order that does not depend on physical storage. */
+    /** Returns a query for all rows in the order of their keys. The query does not sort by a collation. */
     String select() {
-        String order = key.stream().map(this::quoted).collect(Collectors.joining(", "));
-        return "SELECT " + list() + " FROM " + Names.quoted(name) + " ORDER BY " + order;
+        return "SELECT " + list() + " FROM " + from() + (rowid == null ? "" : " ORDER BY " + rowid);
+    }
+
+    String from() {
+        return Names.quoted(name) + " " + scan;
     }
 
     private String list() {

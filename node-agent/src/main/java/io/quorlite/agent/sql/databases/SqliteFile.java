@@ -2,18 +2,16 @@ package io.quorlite.agent.sql.databases;
 
 import io.quorlite.agent.sql.shell.Names;
 import io.quorlite.agent.sql.shell.SqlErrors;
+import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.statement.DatabaseForeignKeys;
-import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
-import io.quorlite.internal.storage.sqlite.DatabaseCopies;
-import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -29,9 +27,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.Function;
+import org.sqlite.Collation;
+import org.sqlite.SQLiteErrorCode;
 
-/** A private copy of a SQLite file as of the time it was opened, so that other applications may write to the file. */
+/**
+ * A private copy of a SQLite file as of the time it was opened, so that other applications may write to the file. This
+ * class reads only stored values. The node decides whether the schema and the rows are acceptable.
+ */
 public final class SqliteFile implements AutoCloseable {
     private static final List<String> ROWIDS = List.of("rowid", "_rowid_", "oid");
 
@@ -47,10 +49,8 @@ public final class SqliteFile implements AutoCloseable {
      */
     private static final Pattern CONTENT = Pattern.compile(",\\s*content\\s*=\\s*(?:'([^']*)'|\"([^\"]*)\"|(\\w+))");
 
-    /** Matches SQLite's error for a function that only the file's own application defines. */
-    private static final Pattern UNKNOWN_FUNCTION = Pattern.compile("(?:no such|unknown) function: ([^()]+)");
-
-    private static final int UNKNOWN_FUNCTIONS_MAX = 100;
+    private static final String SALVAGE =
+            "If the file is a copy, copy its -wal file too. To salvage the readable data, run: sqlite3 FILE .recover";
 
     private final Path file;
     private final Path temp;
@@ -62,8 +62,9 @@ public final class SqliteFile implements AutoCloseable {
      * The file's tables, and the CREATE statements of its other objects.
      *
      * @param others the triggers and views, in the order in which they must be created
+     * @param opaque the virtual tables that need an extension; {@code tables} has their shadow tables instead
      */
-    record Schema(List<SourceTable> tables, List<String> indexes, List<String> others) {}
+    record Schema(List<SourceTable> tables, List<String> indexes, List<String> others, List<String> opaque) {}
 
     private SqliteFile(Path file, Path temp, LongPredicate hasTempSpace) throws SQLException, IOException {
         this.file = file;
@@ -79,22 +80,13 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     /**
-     * Opens a SQLite file for import, and checks its integrity. Checks its foreign keys too, unless it was exported from a database that has them off.
+     * Opens a SQLite file for import, and checks its pages.
      *
      * @param temp the directory for temporary copies of the file
      * @param hasTempSpace tests whether {@code temp} has space for the given number of bytes
-     * @throws AgentException if the file is missing, is not a SQLite database, is corrupt, or violates its foreign keys
+     * @throws AgentException if the file is missing, is not a SQLite database, or has corrupt pages
      */
     public static SqliteFile open(Path file, Path temp, LongPredicate hasTempSpace) {
-        return open(file, temp, hasTempSpace, true);
-    }
-
-    /** Opens a file that was saved from a cluster database, like {@link #open}. Its rows are not checked against its foreign keys. */
-    public static SqliteFile openSaved(Path file, Path temp, LongPredicate hasTempSpace) {
-        return open(file, temp, hasTempSpace, false);
-    }
-
-    private static SqliteFile open(Path file, Path temp, LongPredicate hasTempSpace, boolean checksForeignKeys) {
         if (!Files.isRegularFile(file)) {
             throw new AgentException(
                     ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
@@ -104,22 +96,31 @@ public final class SqliteFile implements AutoCloseable {
         try {
             opened = new SqliteFile(file, temp, hasTempSpace);
             opened.requireIntact();
-            if (checksForeignKeys && "1".equals(opened.text(DatabaseForeignKeys.IS_ON))) {
-                opened.requireForeignKeys();
-            }
+            opened.declareCollations();
             verified = true;
             return opened;
         } catch (SQLException | IOException e) {
             throw new AgentException(
-                    ExitCode.CORRUPTION,
-                    "UNREADABLE",
-                    file + " cannot be read: " + e.getMessage() + ".",
-                    "If the file is a copy, copy its -wal file too. Run the command as the file's owner or as root.");
+                    ExitCode.CORRUPTION, "UNREADABLE", file + " cannot be read: " + e.getMessage() + ".", adviceOn(e));
         } finally {
             if (opened != null && !verified) {
                 opened.close();
             }
         }
+    }
+
+    private static String adviceOn(Exception failure) {
+        String access = "Run the command as a user who can read the file and its -wal file.";
+        if (!(failure instanceof SQLException sqlite)) {
+            return failure instanceof AccessDeniedException ? access : "";
+        }
+        return switch (SQLiteErrorCode.getErrorCode(SqliteError.of(sqlite).code() & 0xff)) {
+            case SQLITE_CANTOPEN, SQLITE_PERM, SQLITE_READONLY -> access;
+            case SQLITE_BUSY, SQLITE_LOCKED -> "Stop the application that writes to the file.";
+            case SQLITE_NOTADB -> "Decrypt or decompress the file first. To run an SQL script, use the shell's .read.";
+            case SQLITE_CORRUPT -> SALVAGE;
+            default -> "";
+        };
     }
 
     /**
@@ -148,45 +149,39 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     private void requireIntact() throws SQLException {
-        try {
-            checkTrees();
-        } catch (CorruptDatabaseException e) {
-            throw new AgentException(
-                    ExitCode.CORRUPTION,
-                    "DAMAGED",
-                    file + " is corrupt: " + e.getMessage(),
-                    "To salvage the readable data, run: sqlite3 FILE .recover");
+        try (BareTrees trees = new BareTrees(connection)) {
+            trees.corruption().ifPresent(finding -> {
+                throw new AgentException(ExitCode.CORRUPTION, "DAMAGED", file + " is corrupt: " + finding, SALVAGE);
+            });
         }
     }
 
-    private void requireForeignKeys() throws SQLException {
-        String table = text("PRAGMA foreign_key_check");
-        if (table != null) {
-            throw new AgentException(
-                    ExitCode.CORRUPTION,
-                    "FOREIGN_KEYS",
-                    "Table " + table + " in " + file
-                            + " violates a foreign key: some rows reference rows that do not exist.",
-                    "Cluster databases enforce foreign keys. List the rows with 'PRAGMA foreign_key_check',"
-                            + " then delete or fix them, in a copy of the file if necessary.");
+    /** Declares the schema's collations, without which SQLite does not open a b-tree. A scan never calls them. */
+    private void declareCollations() throws SQLException {
+        for (String name : rows(
+                "SELECT * FROM (SELECT name FROM pragma_collation_list UNION SELECT coll FROM sqlite_schema tree,"
+                        + " pragma_index_xinfo(tree.name) WHERE rootpage > 0) WHERE upper(name) NOT IN ('BINARY', 'NOCASE', 'RTRIM')",
+                row -> row.getString(1))) {
+            Collation.create(connection, name, new Collation() {
+                @Override
+                protected int xCompare(String left, String right) {
+                    return left.compareTo(right);
+                }
+            });
         }
     }
 
-    private void checkTrees() throws SQLException {
+    /** Turns the database's foreign key setting off in the private copy. */
+    public void turnForeignKeysOff() {
         try {
-            DatabaseCopies.checkReachableTrees(connection);
+            execute(DatabaseForeignKeys.TURN_OFF);
         } catch (SQLException e) {
-            if (unknownFunction(e) == null) {
-                throw e;
-            }
-            execute("PRAGMA ignore_check_constraints = ON");
-            DatabaseCopies.checkReachableTrees(connection);
+            throw SqlErrors.of(e);
         }
     }
 
-    private static @Nullable String unknownFunction(SQLException failure) {
-        Matcher unknown = UNKNOWN_FUNCTION.matcher(String.valueOf(failure.getMessage()));
-        return unknown.find() ? unknown.group(1) : null;
+    boolean enforcesForeignKeys() throws SQLException {
+        return number(DatabaseForeignKeys.IS_ON) == 1;
     }
 
     boolean isUtf8() throws SQLException {
@@ -198,37 +193,10 @@ public final class SqliteFile implements AutoCloseable {
         long usedPages = number("PRAGMA page_count") - number("PRAGMA freelist_count");
         Path compacted = newCopy(usedPages * number("PRAGMA page_size"));
         execute("DROP TABLE IF EXISTS " + INTERNAL_TABLE);
-        execute("PRAGMA page_size = " + DatabasePages.BYTES);
-        execute("PRAGMA auto_vacuum = INCREMENTAL");
-        for (int declared = 0; ; declared++) {
-            // VACUUM INTO, unlike VACUUM, preserves the rowids of all tables.
-            try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
-                vacuum.setString(1, compacted.toAbsolutePath().toString());
-                vacuum.execute();
-                return compacted;
-            } catch (SQLException e) {
-                String function = unknownFunction(e);
-                if (function == null || declared == UNKNOWN_FUNCTIONS_MAX) {
-                    throw e;
-                }
-                declare(function);
-                Files.write(compacted, new byte[0]);
-            }
+        try (BareTrees trees = new BareTrees(connection)) {
+            trees.compactInto(compacted);
         }
-    }
-
-    /**
-     * Registers a stub for a user-defined SQL function that the file's schema uses. SQLite needs the function to exist
-     * to create an index or a constraint, but copies the rows without calling it.
-     */
-    private void declare(String function) throws SQLException {
-        Function failing = new Function() {
-            @Override
-            protected void xFunc() throws SQLException {
-                error("cannot evaluate the application's function " + function);
-            }
-        };
-        Function.create(connection, function, failing, Function.FLAG_DETERMINISTIC);
+        return compacted;
     }
 
     private void execute(String sql) throws SQLException {
@@ -275,6 +243,10 @@ public final class SqliteFile implements AutoCloseable {
     Schema schema() throws SQLException {
         Set<String> shadowTables =
                 new HashSet<>(rows("SELECT name FROM pragma_table_list WHERE type = 'shadow'", r -> r.getString(1)));
+        List<String> opaque = new ArrayList<>(
+                rows("SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage = 0", row -> row.getString(1)));
+        opaque.removeIf(this::canOpen);
+        opaque.forEach(table -> shadowTables.removeIf(shadow -> shadow.startsWith(table + "_")));
         List<SourceTable> tables = new ArrayList<>();
         List<String> indexes = new ArrayList<>();
         List<String> others = new ArrayList<>();
@@ -283,7 +255,7 @@ public final class SqliteFile implements AutoCloseable {
                         + " AND name NOT IN ('" + INTERNAL_TABLE + "', '" + DatabaseForeignKeys.VIEW + "')"
                         + " ORDER BY type = 'view', type = 'trigger', rowid",
                 row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
-            if (shadowTables.contains(each[2])) {
+            if (shadowTables.contains(each[2]) || opaque.contains(each[2])) {
                 continue; // skip shadow tables: SQLite creates them with their virtual table
             }
             if (each[0].equals("table")) {
@@ -294,27 +266,26 @@ public final class SqliteFile implements AutoCloseable {
                 others.add(each[3]);
             }
         }
-        return new Schema(tables, indexes, others);
+        return new Schema(tables, indexes, others, opaque);
     }
 
-    /**
-     * A column of a table.
-     *
-     * @param key the column's 1-based position in the primary key; 0 if it is not part of the key
-     */
-    private record Column(String name, String type, int key, boolean written) {}
+    private boolean canOpen(String virtualTable) {
+        try {
+            execute("SELECT 1 FROM " + Names.quoted(virtualTable) + " LIMIT 0");
+            return true;
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    private record Column(String name, boolean inKey, boolean written) {}
 
     private SourceTable table(String name, String sql) throws SQLException {
         List<Column> all = rows(
-                "SELECT name, type, pk, hidden FROM pragma_table_xinfo(" + text(name, '\'') + ")",
-                row -> new Column(
-                        row.getString(1), String.valueOf(row.getString(2)), row.getInt(3), row.getInt(4) == 0));
+                "SELECT name, pk, hidden FROM pragma_table_xinfo(" + text(name, '\'') + ")",
+                row -> new Column(row.getString(1), row.getInt(2) > 0, row.getInt(3) == 0));
         List<String> columns =
                 all.stream().filter(Column::written).map(Column::name).toList();
-        List<Column> key = all.stream()
-                .filter(column -> column.key() > 0)
-                .sorted((a, b) -> Integer.compare(a.key(), b.key()))
-                .toList();
         boolean virtual = sql.substring(0, Math.min(sql.length(), 20))
                 .toUpperCase(Locale.ROOT)
                 .matches("(?s)CREATE\\s+VIRTUAL.*");
@@ -322,11 +293,10 @@ public final class SqliteFile implements AutoCloseable {
                         "SELECT wr FROM pragma_table_list WHERE schema = 'main' AND name = " + text(name, '\''),
                         row -> row.getInt(1))
                 .contains(1);
-        boolean hasRowidAlias = key.size() == 1 && key.get(0).type().equalsIgnoreCase("INTEGER");
+        String keyIndex = text("SELECT name FROM pragma_index_list(" + text(name, '\'') + ") WHERE origin = 'pk'");
+        boolean hasRowidAlias = keyIndex == null && all.stream().anyMatch(Column::inKey);
         String rowid = withoutRowid || hasRowidAlias ? null : rowidOf(all);
-        List<String> order = rowid != null
-                ? List.of(rowid)
-                : key.isEmpty() ? columns : key.stream().map(Column::name).toList();
+        String scan = withoutRowid && keyIndex != null ? "INDEXED BY " + Names.quoted(keyIndex) : "NOT INDEXED";
         List<String> references = rows(
                 "SELECT DISTINCT \"table\" FROM pragma_foreign_key_list(" + text(name, '\'') + ")",
                 row -> row.getString(1).toLowerCase(Locale.ROOT));
@@ -334,7 +304,7 @@ public final class SqliteFile implements AutoCloseable {
         boolean index = virtual && content.find();
         boolean contentless =
                 index && Stream.of(1, 2, 3).map(content::group).allMatch(other -> other == null || other.isEmpty());
-        return new SourceTable(name, sql, columns, rowid, order, references, virtual, index, contentless);
+        return new SourceTable(name, sql, columns, rowid, scan, references, virtual, index, contentless);
     }
 
     private static String text(String text, char quote) {
@@ -364,7 +334,7 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     long rows(SourceTable table) throws SQLException {
-        return number("SELECT count(*) FROM " + Names.quoted(table.name()));
+        return number("SELECT count(*) FROM " + table.from());
     }
 
     @Override

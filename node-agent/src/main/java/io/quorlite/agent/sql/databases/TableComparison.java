@@ -69,7 +69,7 @@ final class TableComparison {
                 + table.columns().stream()
                         .map(column -> "coalesce(sum(octet_length(" + Names.quoted(column) + ")), 0)")
                         .collect(Collectors.joining(" || ',' || "))
-                + " FROM " + Names.quoted(table.name());
+                + " FROM " + table.from();
     }
 
     private static AgentException differs(SourceTable table, String where) {

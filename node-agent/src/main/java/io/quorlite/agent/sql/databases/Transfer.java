@@ -3,7 +3,7 @@ package io.quorlite.agent.sql.databases;
 import io.quorlite.agent.sql.databases.SqliteFile.Schema;
 import io.quorlite.agent.sql.shell.Names;
 import io.quorlite.agent.sql.shell.SqlErrors;
-import io.quorlite.internal.sql.common.StatementLimits;
+import io.quorlite.jdbc.session.Condition;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -94,12 +94,12 @@ public final class Transfer implements AutoCloseable {
     public void copy() {
         try {
             if (source.isUtf8() && target.acceptsPages()) {
-                copyPages();
+                target.upload(source.compact(), progress);
             } else {
                 copyRows();
             }
         } catch (SQLException e) {
-            throw SqlErrors.of(e);
+            throw rejection(e);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write or read the temporary copy of " + source.path(), e);
         }
@@ -127,39 +127,38 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    private void copyPages() throws SQLException, IOException {
-        for (SourceTable table : schema.tables()) {
-            if (!table.virtual()) {
-                requireReadableValues(table);
-            }
+    /** Adds an error code and advice to the node's reason for rejecting the file. */
+    private static AgentException rejection(SQLException failure) {
+        AgentException plain = SqlErrors.of(failure);
+        String message = String.valueOf(plain.getMessage());
+        if (Condition.FOREIGN_KEY.sqlState().equals(failure.getSQLState())
+                || message.contains("foreign key mismatch")) {
+            return new AgentException(
+                    ExitCode.CORRUPTION,
+                    "FOREIGN_KEYS",
+                    message,
+                    "To keep all rows in a database that does not enforce foreign keys, add --no-foreign-keys."
+                            + " Or fix the keys in a copy of the file; 'PRAGMA foreign_key_check' lists the violations.");
         }
-        target.upload(source.compact(), progress);
-    }
-
-    /** Rejects a table with a value that the cluster could store, but that no client could read. */
-    private void requireReadableValues(SourceTable table) throws SQLException {
-        String largest = table.columns().stream()
-                .map(column -> "max(octet_length(" + Names.quoted(column) + "))")
-                .collect(Collectors.joining(", "));
-        try (Statement statement = source.connection().createStatement();
-                ResultSet row = statement.executeQuery("SELECT " + largest + " FROM " + Names.quoted(table.name()))) {
-            row.next();
-            for (int i = 0; i < table.columns().size(); i++) {
-                long bytes = row.getLong(i + 1);
-                if (bytes > StatementLimits.VALUE_BYTES_MAX) {
-                    throw tooLarge(
-                            "A value in column " + table.columns().get(i),
-                            table,
-                            bytes,
-                            StatementLimits.VALUE_BYTES_MAX);
-                }
-            }
-        }
+        return Condition.TOO_LARGE.sqlState().equals(failure.getSQLState())
+                ? new AgentException(ExitCode.USAGE, "TOO_LARGE", message, "")
+                : plain;
     }
 
     /** Creates the tables and inserts their rows, then creates the triggers and views. */
     private void copyRows() throws SQLException {
         schema.tables().forEach(Transfer::requireContent);
+        if (!schema.opaque().isEmpty()) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "NO_CONTENT",
+                    "The virtual table " + schema.opaque().get(0)
+                            + " needs an extension, and cannot be copied row by row.",
+                    "Convert the file to UTF-8, or drop the table in a copy of the file.");
+        }
+        if (!source.enforcesForeignKeys()) {
+            target.execute("PRAGMA quorlite_foreign_keys = OFF");
+        }
         FillOrder order = FillOrder.of(schema.tables());
         for (SourceTable table : schema.tables()) {
             target.execute(table.sql());
@@ -242,17 +241,13 @@ public final class Transfer implements AutoCloseable {
 
     private static void requireRowSize(SourceTable table, long number, long bytes) {
         if (bytes > ROW_BYTES_MAX) {
-            throw tooLarge("Row " + number, table, bytes, ROW_BYTES_MAX);
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "TOO_LARGE",
+                    "Row " + number + " of table " + table.name() + " is too large: " + bytes
+                            + " bytes, and the limit is " + ROW_BYTES_MAX + ".",
+                    "Store large values outside the database, or split them across several rows.");
         }
-    }
-
-    private static AgentException tooLarge(String what, SourceTable table, long bytes, long bytesMax) {
-        return new AgentException(
-                ExitCode.USAGE,
-                "TOO_LARGE",
-                what + " of table " + table.name() + " is too large: " + bytes + " bytes, and the limit is " + bytesMax
-                        + ".",
-                "Store large values outside the database, or split them across several rows.");
     }
 
     /**

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class FillOrderTest {
     private static SourceTable table(String name, String... references) {
-        return new SourceTable(name, "", List.of(), null, List.of(), List.of(references), false, false, false);
+        return new SourceTable(name, "", List.of(), null, "", List.of(references), false, false, false);
     }
 
     /** While a foreign key is violated, SQLite searches the child tables for each inserted row, which can take quadratic time. */

@@ -8,6 +8,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.internal.sql.session.ImportStatements;
+import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.lang.reflect.InvocationHandler;
@@ -23,6 +24,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -105,7 +108,10 @@ class TransferTest {
     @BeforeEach
     void open() throws Exception {
         file = folder.resolve("a shop.db");
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        store = Datastore.open(DatastoreConfig.builder(folder.resolve("data"))
+                .sqlFunction("same", 1, true, arguments -> arguments.get(0))
+                .sqlCollation("backwards", Comparator.<String>reverseOrder())
+                .build());
         target = store.databases().dataSource("shop");
     }
 
@@ -218,6 +224,91 @@ class TransferTest {
         write(RENTALS);
         importFile();
         assertHasRentals();
+    }
+
+    private void restoreFile() {
+        try (SqliteFile source = SqliteFile.open(file, folder, bytes -> true);
+                Transfer transfer = new Transfer(source, target, NO_PROGRESS)) {
+            assertThat(source.rowCounts()).isNotEmpty();
+            transfer.replace();
+        }
+    }
+
+    @Full
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(a, b, c AS (a REGEXP '7$') NOT NULL)",
+                "(a, b, c INTEGER AS (same(b)), d AS (same(a)) STORED UNIQUE)",
+                "(a, b, d AS (power(b, 2) + log(b + 1)))",
+                "(a TEXT COLLATE backwards UNIQUE, b); CREATE INDEX i ON t(b DESC, a) WHERE same(b)",
+                "(a, b, PRIMARY KEY (b DESC, a COLLATE backwards)) WITHOUT ROWID; CREATE INDEX i ON t(a)"
+            })
+    void importsAndRestoresSchemaThatOnlyTheNodeCanEvaluate(String definition) throws Exception {
+        try (Connection connection = store.databases().dataSource("old").getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE t" + definition + "; INSERT INTO t(a, b) WITH RECURSIVE n(i) AS"
+                    + " (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 1500) SELECT 'name ' || i, i % 5 FROM n");
+        }
+        store.databases().export("old", file);
+        for (Runnable way : List.<Runnable>of(this::importFile, this::restoreFile)) {
+            way.run();
+            close();
+            open();
+            assertThat(value("SELECT b FROM t WHERE a = 'name 77'")).isEqualTo("2");
+            assertThat(value("DELETE FROM t WHERE a = 'name 77' RETURNING b")).isEqualTo("2");
+            assertThat(value("PRAGMA integrity_check")).isEqualTo("ok");
+        }
+    }
+
+    @Test
+    void nodeRejectsImportButAcceptsRestoreIfItLacksModule() throws Exception {
+        write("""
+                CREATE TABLE v_rows AS SELECT 7 AS a;
+                PRAGMA writable_schema = ON;
+                INSERT INTO sqlite_schema VALUES ('table', 'v', 'v', 0, 'CREATE VIRTUAL TABLE v USING absent(a)');
+                """);
+        assertThatThrownBy(this::importFile).hasMessageContainingAll("no such module: absent", "storage.sqlExtensions");
+        restoreFile();
+        assertThat(value("SELECT a FROM v_rows")).isEqualTo("7");
+    }
+
+    @Test
+    void importsRowsThatViolateCheckConstraint() throws Exception {
+        write("CREATE TABLE t(a CHECK (a > 0));\nPRAGMA ignore_check_constraints = ON;\nINSERT INTO t VALUES (-1)");
+        importFile();
+        assertThat(value("SELECT a FROM t")).isEqualTo("-1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, p", "UTF-8, p(code)", "UTF-8, missing", "UTF-16, p", "UTF-16, p(code)"})
+    void importsBrokenForeignKeyOnlyWithOptionThatErrorNames(String encoding, String parent) throws Exception {
+        write("PRAGMA encoding = '" + encoding + "';\nCREATE TABLE p(id INTEGER PRIMARY KEY, code);\n"
+                + "CREATE TABLE c(a REFERENCES " + parent + ");\nINSERT INTO c VALUES (7)");
+        assertThatThrownBy(this::importFile).isInstanceOfSatisfying(AgentException.class, e -> {
+            assertThat(e.code()).isEqualTo("FOREIGN_KEYS");
+            assertThat(e.hint()).contains("--no-foreign-keys");
+        });
+        target = store.databases().dataSource("second");
+        try (SqliteFile source = SqliteFile.open(file, folder, bytes -> true);
+                Transfer transfer = new Transfer(source, target, NO_PROGRESS)) {
+            source.turnForeignKeysOff();
+            transfer.copy();
+            transfer.compare();
+        }
+        assertThat(value("UPDATE c SET a = a + 1 RETURNING a")).isEqualTo("8");
+    }
+
+    /** The compaction would copy the rows of a page that two tables share into both. */
+    @Test
+    void rejectsCorruptionThatCompactionWouldHide() throws Exception {
+        write("""
+                CREATE TABLE a AS SELECT 1 AS x;
+                CREATE TABLE b AS SELECT 2 AS x;
+                PRAGMA writable_schema = ON;
+                UPDATE sqlite_schema SET rootpage = 2;
+                """);
+        assertThatThrownBy(this::importFile).hasMessageContainingAll("is corrupt", "2nd reference");
     }
 
     @Test
@@ -391,7 +482,7 @@ class TransferTest {
     void rejectsValueThatNoClientCouldRead() throws Exception {
         write("CREATE TABLE a(x);\nINSERT INTO a VALUES (zeroblob(67108865))");
         assertThatThrownBy(this::importFile)
-                .hasMessageContaining("A value in column x of table a is too large: 67108865 bytes");
+                .hasMessageContaining("a value in column x of table a is too large: 67108865 bytes");
     }
 
     /** Most applications use no WAL, so they leave no side file between transactions. */
