@@ -56,7 +56,7 @@ class ArchitectureTest {
             storage.bundle:
             storage.files:
             storage.sqlite:    storage.files
-            storage.disk:      storage.sqlite
+            storage.disk:      storage.files storage.sqlite
             storage.directory: command kvstore.. mvcc raft.. sql.storage storage.. system
             kvstore..:         auth lease mvcc statemachine storage.bundle storage.files storage.sqlite system
             raft..:            membership.roles metrics storage.files

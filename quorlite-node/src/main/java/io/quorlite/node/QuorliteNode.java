@@ -11,10 +11,12 @@ import io.quorlite.node.internal.admin.server.AdminCaller;
 import io.quorlite.node.internal.cluster.replicas.Replicas;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.MalformedTokenException;
+import io.quorlite.node.internal.embedded.EmbeddedAdvice;
 import io.quorlite.node.internal.embedded.EmbeddedStart;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.Node;
+import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -254,6 +256,8 @@ public final class QuorliteNode implements AutoCloseable {
                         .whenComplete((closed, failure) ->
                                 started.stop(failure == null ? null : Futures.unwrap(failure), false));
                 return started;
+            } catch (StartRefusedException e) {
+                throw EmbeddedAdvice.explain(e);
             } catch (AgentException e) {
                 throw translate(e);
             }

@@ -7,16 +7,26 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.internal.support.FileTrees;
+import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
+import io.quorlite.node.internal.admin.api.TokenReply;
+import io.quorlite.node.internal.admin.client.AdminClient;
+import io.quorlite.node.internal.admin.client.Endpoint;
+import io.quorlite.node.internal.cluster.pki.CertificateRole;
+import io.quorlite.node.internal.cluster.pki.Credentials;
+import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -29,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @RealTime
 @Timeout(300)
@@ -145,5 +157,68 @@ class QuorliteNodeTest {
 
         String token = ready(node("n0").init()).createJoinToken(WAIT, 1);
         assertThat(keys(ready(node("b").join(token)))).isEqualTo(1);
+    }
+
+    private void lose(String node, String files) throws IOException {
+        for (String file : files.split(" ", -1)) {
+            FileTrees.delete(folder.resolve(node).resolve(file));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"db raft", "db raft identity"})
+    @Full
+    void founderWithoutItsDataDoesNotStartEmpty(String files) throws Exception {
+        QuorliteNode.Builder a = node("a").init();
+        ready(a).close();
+        lose("a", files);
+
+        assertThatThrownBy(() -> start(a)).isInstanceOf(IOException.class).hasMessageContaining("has lost its data");
+    }
+
+    @Test
+    @Full
+    void memberWithoutItsDataRejoinsEvenIfItMissesTheResponseToItsRemoval() throws Exception {
+        QuorliteNode.Builder a = node("a").init();
+        QuorliteNode founder = ready(a);
+        String token = founder.createJoinToken(WAIT, 2);
+        QuorliteNode second = ready(node("b").join(token));
+        ready(node("c").join(token)).store().put(PUT).join();
+        DataFolder directory = new DataFolder(folder.resolve("a"));
+
+        stopVoter(founder, second);
+        lose("a", "db raft identity");
+        QuorliteNode replaced = ready(a);
+        assertThat(keys(replaced)).isOne();
+
+        stopVoter(replaced, second);
+        lose("a", "db raft");
+        PkiDirectory pki = new PkiDirectory(directory.pki());
+        Credentials own = pki.credentials(CertificateRole.NODE).orElseThrow();
+        AdminClient peer = new AdminClient(
+                Endpoint.parse(
+                        "https://" + Peers.read(directory).others().get(0).admin()),
+                TlsContexts.create(
+                        TlsContexts.presenting(own.key(), own.chain()), TlsContexts.trusting(pki.trustedCas())));
+        Files.writeString(
+                directory.root().resolve("rejoin"),
+                peer.post("/v1/rejoin?tokenOnly=true", null, TokenReply.class, WAIT)
+                        .token());
+        assertThat(second.store().members()).hasSize(3);
+        peer.post("/v1/rejoin?removeOnly=true", null, Object.class, WAIT);
+        assertThat(keys(ready(a))).isOne();
+        assertThat(directory.root().resolve("rejoin")).doesNotExist();
+    }
+
+    /** Stops the node "a" after it has become one of three voters and has recorded its peers. */
+    private void stopVoter(QuorliteNode node, QuorliteNode other) throws Exception {
+        Polling.await(
+                "three voters",
+                () -> other.store().members().stream()
+                                        .filter(member -> !member.learner())
+                                        .count()
+                                == 3
+                        && Peers.lastKnown(new DataFolder(folder.resolve("a"))).size() == 2);
+        node.close();
     }
 }

@@ -3,6 +3,7 @@ package io.quorlite.internal.raft;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
@@ -50,7 +51,7 @@ record RaftFileCheck(
         }
         // A directory of release 0.3 has neither file.
         if (!alone
-                && Files.exists(config.directory().resolve("identity"))
+                && Files.exists(DataFile.IDENTITY.in(config.directory()))
                 && Files.notExists(config.directory().resolve("incarnations"))) {
             throw missing("incarnations");
         }

@@ -8,12 +8,17 @@ import io.quorlite.agent.etcd.flags.FlagParser;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.flags.UnsupportedFlag;
 import io.quorlite.agent.node.RunningNode;
+import io.quorlite.agent.node.lifecycle.StartErrors;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.agent.observe.logging.LogOutputs;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.DirectoryStart;
+import io.quorlite.node.internal.setup.DirectorySurvey;
+import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -55,6 +60,10 @@ public final class EtcdCommand {
             return flags.isOn(EtcdFlag.QUORLITE_CHECK)
                     ? new Preflight(flags, out).run(environment)
                     : run(flags, environment);
+        } catch (StartRefusedException e) {
+            err.println("etcd (Quorlite) did not start: "
+                    + StartErrors.explain(e, NodeLauncher.ETCD_COMMAND).text());
+            return 1;
         } catch (IOException | InterruptedException | RuntimeException e) {
             boolean expected =
                     e instanceof AgentException || e instanceof IOException || e instanceof IllegalArgumentException;
@@ -71,6 +80,7 @@ public final class EtcdCommand {
         String name = flags.text(EtcdFlag.NAME);
         DataFolder folder = folder(flags);
         nameProcess();
+        var unusedSurvey = DirectoryStart.settle(folder);
         NodeConfiguration translation = new NodeConfiguration(flags);
         Configuration configuration = translation.load(folder, environment);
         if (configuration.isSecured()) {
@@ -102,7 +112,7 @@ public final class EtcdCommand {
                     return again;
                 },
                 frontEnd);
-        return result == ExitCode.OK || Files.exists(folder.removedMarker()) ? 0 : 1;
+        return result == ExitCode.OK || DirectorySurvey.of(folder).isRemoved() ? 0 : 1;
     }
 
     static DataFolder folder(FlagValues flags) {

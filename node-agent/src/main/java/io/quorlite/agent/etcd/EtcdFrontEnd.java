@@ -14,6 +14,7 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.MAX_CONCURRENT_STREAMS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.MAX_LEARNERS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.WAL_DIR;
 
+import io.quorlite.agent.etcd.flags.EtcdFlag;
 import io.quorlite.agent.etcd.flags.EtcdUrl;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
@@ -37,8 +38,6 @@ import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
-import io.quorlite.internal.storage.directory.PreparedDirectory;
-import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.routes.DefragRoute;
@@ -51,15 +50,17 @@ import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.runtime.FrontEnd;
-import io.quorlite.node.internal.setup.NodeRepair;
+import io.quorlite.node.internal.setup.DirectoryStart;
+import io.quorlite.node.internal.setup.DirectorySurvey;
+import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.server.internal.grpc.KeepAlive;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -161,14 +162,6 @@ final class EtcdFrontEnd implements FrontEnd {
                 timeout.isZero() ? KeepAlive.DEFAULT.timeout() : timeout);
     }
 
-    @Override
-    public void beforeStart() throws IOException {
-        // A missing identity may belong to an unfinished takeover or return to etcd.
-        if (PreparedDirectory.isCommitted(folder.root())) {
-            NodeRepair.repairIdentity(folder);
-        }
-    }
-
     /** Empties a declared replica's directory if the others have a quorum. The leader then replaces the member, as after a lost volume. */
     @Override
     public boolean replaceMember(String problem) throws IOException, InterruptedException {
@@ -191,16 +184,21 @@ final class EtcdFrontEnd implements FrontEnd {
 
     @Override
     public boolean prepare(Configuration configuration) throws IOException, InterruptedException {
-        FounderRestore founder = FounderRestore.in(folder, configuration, folder.config());
+
         EtcdPeerPort peers = listeners.peers();
         boolean hasEtcdData = Takeover.hasEtcdData(folder.root(), setup(flags));
-        if (hasEtcdData || isFirstStart() || replicas.isPresent()) {
+        if (hasEtcdData || !folder.hasData() || isFirstStart() || replicas.isPresent()) {
             probes = new StartingProbes(listeners.probes(), hasEtcdData);
         }
         boolean wiped = Placeholder.isMissing(folder.root()) && !isFirstStart();
         Takeover.run(folder.root(), setup(flags), peers.client(), peers.routes(), () -> PeerServer.start(peers));
         moveAsideIfReplaced(wiped);
-        bootstrap = MemberBootstrap.of(flags, folder, peers, founder);
+        StartAction action = DirectoryStart.prepare(folder, MemberBootstrap.intent(flags));
+        FounderRestore founder = new FounderRestore(folder, configuration, folder.config(), action);
+        bootstrap = MemberBootstrap.of(flags, folder, peers, action, founder);
+        if (bootstrap.invitation() != null) {
+            DirectoryStart.retireMember(folder, "this member has lost its data");
+        }
         return founder.hasRestored();
     }
 
@@ -219,7 +217,13 @@ final class EtcdFrontEnd implements FrontEnd {
                     .toList();
         }
         placeholder = Placeholder.keep(folder.root());
-        peers.routes().put(ClusterListing.PATH, () -> Reply.text(200, Json.write(ClusterListing.of(store))));
+        peers.routes()
+                .put(
+                        ClusterListing.PATH,
+                        () -> Reply.text(
+                                200,
+                                Json.write(ClusterListing.of(store)
+                                        .withToken(flags.text(EtcdFlag.INITIAL_CLUSTER_TOKEN)))));
         keeper = replicas.map(declared -> new EtcdReplicas(peers).keep(declared, store))
                 .orElse(null);
         return store;
@@ -234,7 +238,7 @@ final class EtcdFrontEnd implements FrontEnd {
 
     /** Returns whether the member has never been ready in this directory. */
     private boolean isFirstStart() {
-        return Files.notExists(folder.etcdCommandMarker());
+        return NodeLauncher.of(folder) != NodeLauncher.ETCD_COMMAND;
     }
 
     /**
@@ -244,24 +248,19 @@ final class EtcdFrontEnd implements FrontEnd {
      * @param wiped whether the {@code member} subdirectory was deleted, which is how etcd's runbooks wipe a member
      */
     private void moveAsideIfReplaced(boolean wiped) throws IOException, InterruptedException {
-        if (!PreparedDirectory.isCommitted(folder.root())) {
+        MemberIdentity own = IdentityFile.find(folder.root());
+        if (own == null || !folder.hasData()) {
             return;
         }
-        boolean removed = Files.exists(folder.removedMarker());
-        MemberIdentity own =
-                MemberIdentity.decode(Files.readAllBytes(folder.root().resolve("identity")));
+        boolean removed = DirectorySurvey.of(folder).isRemoved();
         boolean replaced = replicas.isPresent()
                 ? removed
                         || replicas.get()
                                 .isDropped(own.clusterId(), own.memberId(), new EtcdReplicas(listeners.peers()))
                 : (removed || wiped) && MemberBootstrap.isAddedAgain(flags, own, listeners.peers());
         if (replaced) {
-            try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
-                LOG.warn(
-                        "the member {} was removed from the cluster, so a new one starts; its data was moved to {}",
-                        Long.toHexString(own.memberId()),
-                        InPlaceMove.moveNodeAside(folder.root()));
-            }
+            DirectoryStart.retireMember(
+                    folder, "the member " + Long.toHexString(own.memberId()) + " was removed from the cluster");
         } else if (wiped && !removed) {
             Placeholder.warnOfDeletion(folder.root());
         }
@@ -412,7 +411,7 @@ final class EtcdFrontEnd implements FrontEnd {
         }
         if (first) {
             listed.store(self.id(), urls.stream().map(EtcdUrl::text).toList()).get();
-            DurableFile.replace(folder.etcdCommandMarker(), "");
+            NodeLauncher.ETCD_COMMAND.claim(folder);
         }
     }
 

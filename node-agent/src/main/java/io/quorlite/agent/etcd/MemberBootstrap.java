@@ -8,6 +8,7 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_TOKEN;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 
 import io.quorlite.agent.data.restore.SurvivorRecovery;
+import io.quorlite.agent.etcd.flags.EtcdFlag;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.flags.UnsupportedFlag;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
@@ -16,6 +17,7 @@ import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.cluster.replicas.ClusterListing;
 import io.quorlite.node.internal.cluster.replicas.ClusterListing.Listed;
@@ -23,6 +25,8 @@ import io.quorlite.node.internal.cluster.replicas.Replicas;
 import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.setup.StartAction;
+import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -64,14 +68,14 @@ record MemberBootstrap(
      *
      * @throws AgentException if the member must not start
      */
-    static MemberBootstrap of(FlagValues flags, DataFolder folder, EtcdPeerPort port, FounderRestore founder)
+    static MemberBootstrap of(
+            FlagValues flags, DataFolder folder, EtcdPeerPort port, StartAction action, FounderRestore founder)
             throws IOException, InterruptedException {
-        boolean joins = flags.choice(INITIAL_CLUSTER_STATE, "new", "existing").equals("existing");
-        if (folder.hasData()) {
+        if (action == StartAction.OPEN) {
             return resume(flags, folder);
         }
-        DurableFile.delete(folder.root()
-                .resolve(FORCE_NEW_CLUSTER.key())); // a leftover force-new-cluster request must not apply to later data
+        // A leftover request must not apply to later data.
+        DurableFile.delete(DataFile.FORCE_NEW_CLUSTER.in(folder.root()));
         Optional<Replicas> replicas = EtcdReplicas.of(flags);
         if (replicas.isPresent()) {
             MemberBootstrap bootstrap = new EtcdReplicas(port).bootstrap(replicas.get(), folder, founder);
@@ -84,20 +88,26 @@ record MemberBootstrap(
         });
         InitialCluster cluster = InitialCluster.of(flags, port.usesTls());
         String token = flags.text(INITIAL_CLUSTER_TOKEN);
-        if (joins) {
+        if (action == StartAction.JOIN) {
             return join(cluster, token, port);
         }
         if (cluster.others().isEmpty()) {
             founder.await(
                     soleMember(folder, cluster.self().name(), cluster.self().peerAddress()));
-            return founder.hasRestored() ? resume(flags, folder) : foundOrRejoin(cluster, token, port, null);
+            return founder.hasRestored() ? resume(flags, folder) : founding(cluster, token);
         }
-        return foundOrRejoin(
-                cluster,
-                token,
-                port,
-                founder.objection("To restore it, start one member with only itself in " + INITIAL_CLUSTER
-                        + ", and then add the others."));
+        return foundOrRejoin(cluster, token, port, action, founder);
+    }
+
+    static StartIntent intent(FlagValues flags) {
+        boolean joins = flags.choice(INITIAL_CLUSTER_STATE, "new", "existing").equals("existing");
+        return flags.isSet(EtcdFlag.QUORLITE_REPLICAS)
+                ? StartIntent.ETCD_REPLICA
+                : joins ? StartIntent.ETCD_EXISTING : StartIntent.ETCD_NEW;
+    }
+
+    private static MemberBootstrap founding(InitialCluster cluster, String token) {
+        return new MemberBootstrap(token, cluster.self().peerAddress(), cluster.members(), null, false);
     }
 
     /** Returns the configuration of a restored cluster's first member. */
@@ -113,21 +123,26 @@ record MemberBootstrap(
      * Handles {@code --initial-cluster-state=new}: founds the cluster, or joins it if a running peer shows that this
      * member was added again. A launcher such as a StatefulSet always passes that state, even to a member that was
      * removed and added again.
-     *
-     * @param objection the error to throw if no other member is running, or null
+     * Peers that still run a cluster with another token are ignored.
      */
     private static MemberBootstrap foundOrRejoin(
-            InitialCluster cluster, String token, EtcdPeerPort port, @Nullable AgentException objection)
+            InitialCluster cluster, String token, EtcdPeerPort port, StartAction action, FounderRestore restore)
             throws InterruptedException {
         Member self = cluster.self();
         List<ClusterListing> listings = PeerListings.fetchAll(port.client(), cluster.otherAddresses());
-        if (objection != null && listings.isEmpty()) {
-            throw objection;
-        }
+        boolean founded = false;
         for (ClusterListing listing : listings) {
             Optional<Listed> founder = listing.member(self.id());
             Optional<Listed> added =
                     founder.isPresent() ? Optional.empty() : PeerListings.at(listing, self.peerAddress());
+            if (added.map(Listed::started).orElse(true) && listing.isOfOtherCluster(token, cluster.members())) {
+                LOG.warn(
+                        "a peer still runs the cluster {}, which has another {}; this member waits for the peers of its new cluster",
+                        Long.toHexString(listing.clusterId()),
+                        INITIAL_CLUSTER_TOKEN);
+                continue;
+            }
+            founded = true;
             if (added.isPresent()) {
                 return invited(token, self.peerAddress(), listing, added.get());
             }
@@ -136,7 +151,10 @@ record MemberBootstrap(
             }
             founder.ifPresent(MemberBootstrap::requireUnstarted);
         }
-        return new MemberBootstrap(token, self.peerAddress(), cluster.members(), null, false);
+        if (!founded || !action.mayFound()) {
+            restore.requireNoHistory();
+        }
+        return founding(cluster, token);
     }
 
     private static MemberBootstrap invited(String token, PeerAddress address, ClusterListing listing, Listed member) {
@@ -174,7 +192,7 @@ record MemberBootstrap(
 
     private static MemberBootstrap resume(FlagValues flags, DataFolder folder)
             throws IOException, InterruptedException {
-        Path request = folder.root().resolve(FORCE_NEW_CLUSTER.key());
+        Path request = DataFile.FORCE_NEW_CLUSTER.in(folder.root());
         if (flags.isOn(FORCE_NEW_CLUSTER) || Files.exists(request)) {
             LogPosition old = QuorumLoss.inspect(folder.root());
             if (old.members().size() != 1) {
@@ -233,7 +251,7 @@ record MemberBootstrap(
                     ExitCode.CONFLICT,
                     "member " + id + " has already been bootstrapped, but its data directory is empty. Restore the"
                             + " directory, or run 'etcdctl member remove " + id
-                            + "' and 'etcdctl member add', and start again");
+                            + "' and 'etcdctl member add', and start again. To found a new cluster instead, stop all old members first");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.agent.node;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -45,7 +46,7 @@ final class DirectoryOwner {
      */
     static Optional<String> otherOwner(DataFolder folder) throws IOException {
         Path process = Path.of("/proc/self");
-        Path data = Stream.of(folder.root().resolve("identity"), folder.config(), folder.root())
+        Path data = Stream.of(DataFile.IDENTITY.in(folder.root()), folder.config(), folder.root())
                 .filter(Files::exists)
                 .findFirst()
                 .orElse(null);

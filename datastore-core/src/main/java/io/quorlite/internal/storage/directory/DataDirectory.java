@@ -2,6 +2,7 @@ package io.quorlite.internal.storage.directory;
 
 import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.disk.SpaceReserve;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
@@ -15,32 +16,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * A member's data directory, locked exclusively by this process until it is closed.
  *
- * <pre>
- * lock      locked while a process has the directory open; contains its pid
- * VERSION   the directory format; 2 if the cluster may use features that version 0.1 does not support
- * identity  {@link MemberIdentity}; identity.before-ID is the identity before a {@link SingleNodeRecovery} recovery
- * raft/     the Raft log and vote
- * raft.damaged-N  corrupt Raft files that {@link RaftRepair} has replaced
- * db/       the SQLite database
- * reserve   {@link SpaceReserve}: occupies disk space that is released when the disk is full
- * removed   present if the member was removed from its cluster, and says how it learned that; prevents opening
- * founding  present in an initial member until the cluster version is set
- * staging/  snapshots being sent to or received from other members
- * </pre>
+ * <p>{@link DataFile} declares its files.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final Logger log = Loggers.getLogger(DataDirectory.class);
     private static final String FORMAT = "quorlite 1\n";
     private static final String FORMAT_2 = "quorlite 2\n";
-    private static final String REMOVED = "removed";
-    private static final String FOUNDING = "founding";
 
     private final Path root;
     private final DirectoryLock lock;
@@ -78,7 +65,7 @@ public final class DataDirectory implements AutoCloseable {
             MemberIdentity identity = identify(root, configured, settings);
             DataDirectory opened = new DataDirectory(root, lock, identity);
             opened.createSubdirectories();
-            NativeLibraries.unpackWhereAllowed(root.resolve("cache"));
+            NativeLibraries.unpackWhereAllowed(DataFile.CACHE.in(root));
             SingleNodeRecovery.complete(opened);
             return opened;
         } catch (IOException | RuntimeException e) {
@@ -95,7 +82,7 @@ public final class DataDirectory implements AutoCloseable {
     @SuppressWarnings("resource") // the returned directory owns the lock
     static DataDirectory openStopped(Path directory) throws IOException {
         Path root = checkedAbsolutePath(directory);
-        if (!Files.exists(root.resolve("identity")) && IdentityFile.find(root) == null) {
+        if (!IdentityFile.exists(root)) {
             throw new IOException("the directory " + root + " contains no member data: its identity file is missing");
         }
         DirectoryLock lock = DirectoryLock.take(root);
@@ -105,8 +92,8 @@ public final class DataDirectory implements AutoCloseable {
             IdentityFile.repair(root);
             checkFormat(root);
             checkNotRemoved(root);
-            MemberIdentity identity = MemberIdentity.decode(Files.readAllBytes(root.resolve("identity")));
-            NativeLibraries.unpackWhereAllowed(root.resolve("cache"));
+            MemberIdentity identity = MemberIdentity.decode(Files.readAllBytes(DataFile.IDENTITY.in(root)));
+            NativeLibraries.unpackWhereAllowed(DataFile.CACHE.in(root));
             return new DataDirectory(root, lock, identity);
         } catch (IOException | RuntimeException e) {
             lock.close();
@@ -147,14 +134,13 @@ public final class DataDirectory implements AutoCloseable {
         DurableFile.createDirectories(root);
         DirectoryLock lock = DirectoryLock.take(root);
         try {
-            if (Files.exists(root.resolve("identity"))
-                    || hasFiles(root.resolve("raft"))
-                    || hasFiles(root.resolve("db"))) {
+            if (StorePresence.in(root).hasData()) {
                 throw new IOException("the directory " + root + " already contains data; use an empty directory");
             }
             checkFormat(root);
-            NativeLibraries.unpackWhereAllowed(root.resolve("cache"));
+            NativeLibraries.unpackWhereAllowed(DataFile.CACHE.in(root));
             DataDirectory made = new DataDirectory(root, lock, identity);
+            DurableFile.delete(DataFile.IDENTITY.in(root)); // a lost store may have left it
             made.createSubdirectories();
             databaseSupplier.put(made.database());
             DurableFile.syncDirectoryOf(made.database());
@@ -169,7 +155,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Saves the current identity as {@code identity.before-CLUSTERID}, before it is replaced. */
     void saveOldIdentity() throws IOException {
-        DurableFile.replace(root.resolve("identity.before-" + hex(identity.clusterId())), identity.encode());
+        DurableFile.replace(DataFile.FORMER_IDENTITY.in(root, hex(identity.clusterId())), identity.encode());
     }
 
     /** Durably replaces the directory's identity with {@code next}. */
@@ -198,12 +184,12 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the directory of the Raft log and the vote file. */
     public Path raft() {
-        return root.resolve("raft");
+        return DataFile.RAFT.in(root);
     }
 
     /** Returns the SQLite file of the key-value store. */
     public Path database() {
-        return root.resolve("db").resolve("quorlite.db");
+        return DataFile.keyValueDatabase(root);
     }
 
     /** Returns the directory of the SQL database files, which may not exist. */
@@ -216,7 +202,7 @@ public final class DataDirectory implements AutoCloseable {
      * snapshot is installed by renaming it. The Raft layer empties the directory at startup.
      */
     public Path staging() {
-        return root.resolve("staging");
+        return DataFile.STAGING.in(root);
     }
 
     /**
@@ -235,7 +221,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static void checkFormat(Path root) throws IOException {
-        Path version = root.resolve("VERSION");
+        Path version = DataFile.VERSION.in(root);
         if (!(Files.exists(version) && format(root).matches("quorlite \\d+\n")) && IdentityFile.find(root) != null) {
             log.warn(
                     "{} was corrupt or missing, and is derived from the cluster version again; check the disk",
@@ -243,7 +229,7 @@ public final class DataDirectory implements AutoCloseable {
             DurableFile.replace(version, FORMAT);
         }
         if (!Files.exists(version)) {
-            if (Files.exists(root.resolve("identity")) || hasFiles(root.resolve("raft"))) {
+            if (IdentityFile.exists(root) || StorePresence.hasFiles(DataFile.RAFT.in(root))) {
                 throw new IOException("the data directory " + root + " has data in it but no VERSION file");
             }
             DurableFile.replace(version, FORMAT.getBytes(StandardCharsets.US_ASCII));
@@ -258,11 +244,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static String format(Path root) throws IOException {
-        return Files.readString(root.resolve("VERSION"), StandardCharsets.ISO_8859_1);
+        return Files.readString(DataFile.VERSION.in(root), StandardCharsets.ISO_8859_1);
     }
 
     private static void checkNotRemoved(Path root) throws IOException {
-        Path removed = root.resolve(REMOVED);
+        Path removed = DataFile.REMOVED.in(root);
         if (Files.exists(removed)) {
             throw new RemovedFromClusterException(
                     new String(Files.readAllBytes(removed), StandardCharsets.UTF_8).strip() + ". Its data is still in "
@@ -280,7 +266,7 @@ public final class DataDirectory implements AutoCloseable {
             return; // another process may own the directory by now; the peers reject this member anyway
         }
         try {
-            DurableFile.replace(root.resolve(REMOVED), (how + "\n").getBytes(StandardCharsets.UTF_8));
+            DurableFile.replace(DataFile.REMOVED.in(root), (how + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             log.error(
                     "cannot mark the data directory {} as removed from the cluster; the member can still"
@@ -291,7 +277,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static void markFounding(Path root) throws IOException {
-        DurableFile.replace(root.resolve(FOUNDING), new byte[0]);
+        DurableFile.replace(DataFile.FOUNDING.in(root), new byte[0]);
     }
 
     /**
@@ -304,7 +290,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns {@link #isFounding()} for a directory that is not open. */
     public static boolean isFounding(Path root) {
-        return Files.exists(root.resolve(FOUNDING));
+        return DataFile.FOUNDING.existsIn(root);
     }
 
     /** Returns whether the cluster may use features that version 0.1 does not support, as far as this member knows. */
@@ -327,9 +313,9 @@ public final class DataDirectory implements AutoCloseable {
         beyondFormat1 = beyondFirst;
         try {
             if (beyondFirst) {
-                DurableFile.replace(root.resolve("VERSION"), FORMAT_2.getBytes(StandardCharsets.US_ASCII));
+                DurableFile.replace(DataFile.VERSION.in(root), FORMAT_2.getBytes(StandardCharsets.US_ASCII));
             }
-            Files.deleteIfExists(root.resolve(FOUNDING));
+            Files.deleteIfExists(DataFile.FOUNDING.in(root));
         } catch (IOException e) {
             log.warn(
                     "cannot record the cluster version in the data directory {}; this is retried at the next start",
@@ -340,9 +326,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private static MemberIdentity identify(Path root, MemberIdentity configured, MemberSettings settings)
             throws IOException {
-        Path file = root.resolve("identity");
+        Path file = DataFile.IDENTITY.in(root);
         if (!Files.exists(file)) {
-            if (hasFiles(root.resolve("raft")) || hasFiles(root.resolve("db"))) {
+            if (StorePresence.in(root).hasData()) {
                 throw new IOException("the data directory " + root + " has data in it but no identity file");
             }
             configured.self(); // throws for a joining member without an address, before an identity is stored
@@ -416,7 +402,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private void createSubdirectories() throws IOException {
         makePrivate(raft());
-        makePrivate(root.resolve("db"));
+        makePrivate(DataFile.DATABASES.in(root));
         makePrivate(staging());
         DurableFile.syncDirectory(root);
     }
@@ -430,12 +416,12 @@ public final class DataDirectory implements AutoCloseable {
         FileModes.set(directory, "rwx------");
     }
 
-    static boolean hasFiles(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+    /** Returns whether {@code VERSION} has the format that only a running member writes. */
+    static boolean hasSecondFormat(Path root) {
+        try {
+            return format(root).equals(FORMAT_2);
+        } catch (IOException missing) {
             return false;
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.findAny().isPresent();
         }
     }
 }

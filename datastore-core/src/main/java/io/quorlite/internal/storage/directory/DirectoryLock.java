@@ -3,6 +3,7 @@ package io.quorlite.internal.storage.directory;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
@@ -63,7 +64,7 @@ public final class DirectoryLock implements AutoCloseable {
      */
     public static DirectoryLock take(Path directory) throws IOException {
         synchronized (PROCESS) {
-            Path file = directory.resolve("lock");
+            Path file = DataFile.LOCK.in(directory);
             createIfMissing(file);
             String property = PROPERTY + fileKey(file);
             String holder = System.getProperty(property);

@@ -1,53 +1,77 @@
 package io.quorlite.internal.storage.directory;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The file {@code identity}, and its spare copy among the Raft files, which share its lifetime. Stateless. */
 public final class IdentityFile {
     private static final Logger log = Loggers.getLogger(IdentityFile.class);
-    private static final String FILE = "identity";
-    private static final String SPARE = "raft/identity";
 
     private IdentityFile() {}
 
     /** Returns the identity in a data directory, from the spare copy if needed, or null if neither file is intact. */
     public static @Nullable MemberIdentity find(Path root) throws IOException {
-        MemberIdentity own = readIfIntact(root.resolve(FILE));
-        return own != null ? own : readIfIntact(root.resolve(SPARE));
+        MemberIdentity own = readIfIntact(DataFile.IDENTITY.in(root));
+        return own != null ? own : readIfIntact(spare(root));
     }
 
-    /** Returns whether {@link #repair} would change anything. */
-    public static boolean needsRepair(Path root) throws IOException {
-        return readIfIntact(root.resolve(FILE)) == null && find(root) != null;
+    /** Returns whether either copy exists, intact or not. */
+    static boolean exists(Path root) {
+        return DataFile.IDENTITY.existsIn(root) || Files.exists(spare(root));
+    }
+
+    /** Returns the cluster ID in hexadecimal. If neither copy is intact, the value is unverified. */
+    public static Optional<String> clusterId(Path root) throws IOException {
+        return field(root, "cluster-id ");
+    }
+
+    /** Returns the member's name. If neither copy is intact, the value is unverified. */
+    public static Optional<String> memberName(Path root) throws IOException {
+        return field(root, "name ");
+    }
+
+    private static Optional<String> field(Path root, String label) throws IOException {
+        MemberIdentity intact = find(root);
+        return new String(intact != null ? intact.encode() : read(DataFile.IDENTITY.in(root)), StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.startsWith(label))
+                .map(line -> line.substring(label.length()))
+                .findFirst();
+    }
+
+    private static Path spare(Path root) {
+        return DataFile.IDENTITY.in(DataFile.RAFT.in(root));
     }
 
     /** Replaces a corrupt or missing identity file with its spare copy. The caller holds the directory's lock. */
-    public static void repair(Path root) throws IOException {
-        if (needsRepair(root)) {
-            Path file = root.resolve(FILE);
+    static void repair(Path root) throws IOException {
+        if (readIfIntact(DataFile.IDENTITY.in(root)) == null && find(root) != null) {
+            Path file = DataFile.IDENTITY.in(root);
             if (Files.exists(file)) {
-                DurableFile.replace(root.resolve("identity.damaged"), Files.readAllBytes(file));
+                DurableFile.replace(DataFile.CORRUPT_IDENTITY.in(root), Files.readAllBytes(file));
             }
-            DurableFile.replace(file, Files.readAllBytes(root.resolve(SPARE)));
+            DurableFile.replace(file, Files.readAllBytes(spare(root)));
             log.warn("{} was corrupt or missing, and was restored from its spare copy; check the disk", file);
         }
     }
 
     /** Stores a new identity. The spare copy is deleted first, so that it is never outdated. */
     static void write(Path root, MemberIdentity identity) throws IOException {
-        DurableFile.delete(root.resolve(SPARE));
-        DurableFile.replace(root.resolve(FILE), identity.encode());
+        DurableFile.delete(spare(root));
+        DurableFile.replace(DataFile.IDENTITY.in(root), identity.encode());
     }
 
     /** Updates the spare copy. A failure, such as a full disk, is only logged. */
     static void keepSpare(Path root, MemberIdentity identity) {
-        Path spare = root.resolve(SPARE);
+        Path spare = spare(root);
         try {
             if (!identity.equals(readIfIntact(spare))) {
                 DurableFile.replace(spare, identity.encode());
@@ -58,7 +82,11 @@ public final class IdentityFile {
     }
 
     private static @Nullable MemberIdentity readIfIntact(Path file) throws IOException {
-        byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        byte[] content = read(file);
         return MemberIdentity.isIntact(content) ? MemberIdentity.decode(content) : null;
+    }
+
+    private static byte[] read(Path file) throws IOException {
+        return Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
     }
 }

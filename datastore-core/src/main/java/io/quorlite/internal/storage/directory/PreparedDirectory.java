@@ -1,6 +1,7 @@
 package io.quorlite.internal.storage.directory;
 
 import io.quorlite.internal.raft.StoppedMember;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
@@ -40,17 +41,17 @@ public final class PreparedDirectory implements AutoCloseable {
 
     /** Returns whether a member can open the directory. */
     public static boolean isCommitted(Path directory) {
-        return Files.exists(directory.resolve("identity"));
+        return DataFile.IDENTITY.existsIn(directory);
     }
 
     /** Returns whether the directory has Raft files or databases, complete or not. */
     public boolean hasData() throws IOException {
-        return DataDirectory.hasFiles(raft()) || DataDirectory.hasFiles(databases());
+        return StorePresence.in(root).hasData();
     }
 
     /** Returns whether both the Raft files and the database exist. */
     public boolean hasLogAndDatabase() throws IOException {
-        return DataDirectory.hasFiles(raft()) && Files.exists(database());
+        return StorePresence.hasFiles(raft()) && Files.exists(database());
     }
 
     /** Deletes the Raft files, the databases and the files in transit. */
@@ -70,7 +71,7 @@ public final class PreparedDirectory implements AutoCloseable {
 
     /** Returns the directory for temporary files, which exists after {@link #clear}. */
     public Path staging() {
-        return root.resolve("staging");
+        return DataFile.STAGING.in(root);
     }
 
     /**
@@ -79,7 +80,7 @@ public final class PreparedDirectory implements AutoCloseable {
     public void fill(
             MemberIdentity identity, long appliedIndex, long appliedTerm, StoppedDirectory.DatabaseSupplier supplier)
             throws IOException {
-        NativeLibraries.unpackWhereAllowed(root.resolve("cache"));
+        NativeLibraries.unpackWhereAllowed(DataFile.CACHE.in(root));
         supplier.put(database());
         DurableFile.syncDirectory(databases());
         new StoppedMember(raft(), identity.self(), identity.initialMembers()).startLogAfter(appliedIndex, appliedTerm);
@@ -89,19 +90,19 @@ public final class PreparedDirectory implements AutoCloseable {
     /** Stores the identity, after which a member can open the directory. */
     public void commit(MemberIdentity identity) throws IOException {
         DataDirectory.checkFormat(root);
-        DurableFile.replace(root.resolve("identity"), identity.encode());
+        DurableFile.replace(DataFile.IDENTITY.in(root), identity.encode());
     }
 
     private Path raft() {
-        return root.resolve("raft");
+        return DataFile.RAFT.in(root);
     }
 
     private Path databases() {
-        return root.resolve("db");
+        return DataFile.DATABASES.in(root);
     }
 
     private Path database() {
-        return databases().resolve("quorlite.db");
+        return DataFile.keyValueDatabase(root);
     }
 
     @Override

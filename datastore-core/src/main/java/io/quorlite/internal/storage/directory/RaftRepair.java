@@ -5,6 +5,7 @@ import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.RaftRemains;
 import io.quorlite.internal.sql.storage.OfflineApplier;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.support.FileTrees;
@@ -19,7 +20,6 @@ import org.slf4j.Logger;
 /** Replaces the corrupt Raft files of a single-node cluster if that loses no write. The vote, the snapshot record and the membership follow from the database, and the applied entries are no longer needed. Stateless. */
 public final class RaftRepair {
     private static final Logger log = Loggers.getLogger(RaftRepair.class);
-    private static final String NEW = "raft.new";
 
     private RaftRepair() {}
 
@@ -38,7 +38,7 @@ public final class RaftRepair {
                     || !remains.isCompleteAfter(applied.appliedIndex())) {
                 return false;
             }
-            Path next = data.root().resolve(NEW);
+            Path next = DataFile.REBUILT_RAFT.in(data.root());
             FileTrees.delete(next);
             DataDirectory.makePrivate(next);
             remains.rewrite(next, applied.appliedIndex(), applied.appliedTerm());
@@ -49,9 +49,9 @@ public final class RaftRepair {
                     remains.read(0, sql::apply);
                 }
             }
-            Path kept = data.root().resolve("raft.damaged-1");
+            Path kept = DataFile.CORRUPT_RAFT.in(data.root(), "1");
             for (int number = 2; Files.exists(kept); number++) {
-                kept = data.root().resolve("raft.damaged-" + number);
+                kept = DataFile.CORRUPT_RAFT.in(data.root(), String.valueOf(number));
             }
             DurableFile.swap(data.raft(), kept, next);
             log.warn(
@@ -64,8 +64,8 @@ public final class RaftRepair {
 
     /** Completes a repair that a crash interrupted between its two renames. */
     static void finish(Path root) throws IOException {
-        if (Files.notExists(root.resolve("raft")) && Files.exists(root.resolve(NEW))) {
-            DurableFile.rename(root.resolve(NEW), root.resolve("raft"));
+        if (Files.notExists(DataFile.RAFT.in(root)) && DataFile.REBUILT_RAFT.existsIn(root)) {
+            DurableFile.rename(DataFile.REBUILT_RAFT.in(root), DataFile.RAFT.in(root));
         }
     }
 }

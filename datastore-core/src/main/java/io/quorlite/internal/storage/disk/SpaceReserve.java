@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.disk;
 
+import io.quorlite.internal.storage.files.DataFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,7 +16,7 @@ import java.util.SplittableRandom;
  * data.
  */
 public class SpaceReserve {
-    private static final String NAME = "reserve";
+    private static final String NAME = DataFile.RESERVE.fileName();
 
     /**
      * The number of bytes appended to the reserve file per fsync. Kept small, because an fsync of the Raft log has to

@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.disk;
 
+import io.quorlite.internal.storage.files.DataFile;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -29,8 +30,8 @@ public interface Volume {
      */
     static Volume local(Path root) throws IOException {
         Set<FileStore> stores = new LinkedHashSet<>();
-        for (String part : List.of("raft", "db")) {
-            Path directory = root.resolve(part);
+        for (DataFile part : List.of(DataFile.RAFT, DataFile.DATABASES)) {
+            Path directory = part.in(root);
             stores.add(Files.getFileStore(Files.isDirectory(directory) ? directory : root));
         }
         return fullest(stores.stream().map(Volume::of).toList());

@@ -23,11 +23,14 @@ import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.data.restore.StoppedRestore;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.OldData;
 import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -185,14 +188,14 @@ public final class RestoreCommand extends AgentCommand {
         folder.requireAccess();
         // a node started by the etcd command may run in a container, where its process is not visible, so check its
         // files
-        boolean launched = Files.exists(folder.etcdCommandMarker()) && Files.exists(folder.adminSocket());
+        boolean launched = NodeLauncher.of(folder) == NodeLauncher.ETCD_COMMAND && Files.exists(folder.adminSocket());
         if (launched || DirectoryHolder.hasNode(folder)) {
             return restoreRunning(folder);
         }
-        folder.requireNoEtcdLauncher();
+
         if (!dryRun) {
             // finish an interrupted restore first, because the code below reads the node's configuration
-            RestoredFolder.finishReplacing(folder);
+            var unused = DirectoryStart.prepare(folder, StartIntent.RESTORE);
         }
         boolean starts = !noStart && !folder.isEmbedded();
         VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file(), source) : null;

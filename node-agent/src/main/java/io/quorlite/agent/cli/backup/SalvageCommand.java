@@ -13,12 +13,13 @@ import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.data.restore.StoppedRestore;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.runtime.CorruptionAdvice;
-import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.setup.DirectoryStart;
+import io.quorlite.node.internal.setup.DirectorySurvey;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.Member;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,14 +52,10 @@ final class SalvageCommand extends AgentCommand {
     public ExitCode execute() throws Exception {
         DataFolder folder = folder();
         ProgressLines progress = new ProgressLines(this);
-        folder.requireAccess();
-        RestoredFolder.finishReplacing(folder);
+        DirectorySurvey directory = DirectoryStart.settle(folder);
         StoppedReplica replica = StoppedReplica.remainsIn(folder);
         List<Member> others = CorruptionAdvice.others(folder);
-        boolean starts = !dryRun
-                && folder.isInitialised()
-                && !folder.isEmbedded()
-                && Files.notExists(folder.etcdCommandMarker());
+        boolean starts = !dryRun && directory.configured() && directory.launcher() == NodeLauncher.AGENT;
         if (!dryRun) {
             StoppedRestore.requireStopped(others, "");
         }

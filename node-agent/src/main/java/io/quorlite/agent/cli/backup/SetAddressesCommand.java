@@ -4,8 +4,8 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cluster.recover.AddressChange;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.support.error.ExitCode;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class SetAddressesCommand extends AgentCommand {
     }
 
     private String nextStep(DataFolder folder) {
-        if (Files.exists(folder.etcdCommandMarker())) {
+        if (NodeLauncher.of(folder) == NodeLauncher.ETCD_COMMAND) {
             return "Then change the listen and advertise URLs in each launcher's flags, replace the certificates that"
                     + " you supply if they name the old addresses, and start the members.";
         }

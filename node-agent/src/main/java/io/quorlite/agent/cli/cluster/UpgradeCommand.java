@@ -23,6 +23,7 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.Version;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.Json;
@@ -200,7 +201,7 @@ public final class UpgradeCommand extends AgentCommand {
     static final class Run extends BinarySwitchCommand {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
-            folder().requireOwnProcess();
+            DirectoryStart.requireAgent(folder());
             if (folder().isInitialised()) { // validate the configuration before stopping the node
                 Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder().config());
                 var unused = NodeSettings.of(configuration, folder().root(), "", "");
@@ -213,7 +214,7 @@ public final class UpgradeCommand extends AgentCommand {
     static final class Rollback extends BinarySwitchCommand {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
-            folder().requireOwnProcess();
+            DirectoryStart.requireAgent(folder());
             return node.rollBack();
         }
     }

@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.node.lifecycle.StartErrors;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,7 +19,7 @@ public final class ErrorReporter {
      *     suggested commands could address
      */
     public static int report(Exception failure, GlobalOptions options, boolean joining, PrintWriter err) {
-        AgentException plain = ErrorTranslator.toAgentException(failure);
+        AgentException plain = StartErrors.translate(failure);
         String message = String.valueOf(plain.getMessage());
         boolean quotesData = plain.code().equals("SQL"); // SQL errors may quote user data, which must not be rewritten
         AgentException error = new AgentException(

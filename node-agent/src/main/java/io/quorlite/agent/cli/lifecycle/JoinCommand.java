@@ -16,10 +16,13 @@ import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.TextFile;
+import io.quorlite.node.internal.runtime.DirectoryHolder;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.JoinAdmission;
 import io.quorlite.node.internal.setup.NodeSetup;
 import io.quorlite.node.internal.setup.OldData;
-import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.setup.StartAction;
+import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -124,18 +127,17 @@ public final class JoinCommand extends AgentCommand {
         JoinToken parsed = TokenText.parse(text());
         DataFolder folder = folder();
         ProgressLines progress = new ProgressLines(this);
-        folder.requireAccess();
-        if (!dryRun) {
-            OldData.finishReplacing(folder);
-            RestoredFolder.finishReplacing(folder);
-        }
-        folder.requireNotOfEtcd();
-        boolean replaces = reset && OldData.exists(folder);
-        if (!reset) {
-            OldData.requireNone(folder, parsed.clusterId());
-        }
-        if (!dryRun) {
-            OldData.requireStopped(folder, reset);
+        StartIntent intent = reset ? StartIntent.JOIN_RESET : StartIntent.JOIN;
+        StartAction action = dryRun
+                ? DirectoryStart.preview(folder, intent, parsed.clusterId())
+                : DirectoryStart.prepare(folder, intent, parsed.clusterId());
+        boolean replaces = reset && OldData.exists(folder, action);
+        if (replaces && !dryRun && DirectoryHolder.hasNode(folder)) {
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "RUNS",
+                    "A node is running in " + folder.root() + ".",
+                    "Stop it first: node-agent stop" + Suggestion.dataDir(folder.root()));
         }
 
         // Existing data stays in place until the cluster has admitted this node.

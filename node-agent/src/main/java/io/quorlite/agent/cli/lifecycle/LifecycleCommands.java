@@ -9,8 +9,8 @@ import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.agent.node.lifecycle.NodeStop;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.host.config.DataFolder;
-import io.quorlite.node.internal.setup.RestoredFolder;
-import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.setup.DirectoryStart;
+import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import java.util.Locale;
@@ -64,7 +64,7 @@ public final class LifecycleCommands {
         @Override
         public ExitCode execute() throws Exception {
             // check first, so that the node is not stopped if this user cannot start it again
-            folder().requireOwnProcess();
+            DirectoryStart.requireAgent(folder());
             new NodeStart(folder()).requireOwner();
             stop(this);
             return start(this, true);
@@ -74,22 +74,14 @@ public final class LifecycleCommands {
     private static ExitCode start(AgentCommand command, boolean serving) throws Exception {
         DataFolder folder = command.folder();
         folder.requireAccess();
-        RestoredFolder.finishReplacing(folder);
-        if (!folder.isInitialised() && !folder.hasData()) {
-            throw new AgentException(
-                    ExitCode.USAGE,
-                    "NOT_INITIALISED",
-                    "No node found in " + folder.root() + ".",
-                    "Create one: node-agent init, or node-agent join <token>; or select another directory"
-                            + " with --data-dir");
-        }
+
         BackgroundProcess background = new BackgroundProcess(folder);
         Optional<ProcessHandle> running = background.process();
         if (running.isPresent()) {
             say(command, "already running", running.get().pid(), "");
             return ExitCode.OK;
         }
-        folder.requireOwnProcess();
+        var unused = DirectoryStart.prepare(folder, StartIntent.START);
         long startNanos = System.nanoTime();
         NodeStatus status = new NodeStart(folder).begin().awaitReady(serving, command.timeout(START_LIMIT));
         String seconds = String.format(Locale.ROOT, " in %.1f s", (System.nanoTime() - startNanos) / 1e9);

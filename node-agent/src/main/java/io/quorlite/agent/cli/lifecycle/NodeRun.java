@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.RunLineParser;
 import io.quorlite.agent.node.RunningNode;
+import io.quorlite.agent.node.lifecycle.StartErrors;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.node.internal.data.restore.FounderRestore;
@@ -11,14 +12,15 @@ import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.sysinfo.Finding;
 import io.quorlite.node.internal.host.sysinfo.HostChecks;
 import io.quorlite.node.internal.host.sysinfo.Port;
-import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.LastGoodConfig;
 import io.quorlite.node.internal.setup.NodeRepair;
 import io.quorlite.node.internal.setup.NodeSetup;
-import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.setup.StartAction;
+import io.quorlite.node.internal.setup.StartIntent;
+import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -48,9 +50,9 @@ public record NodeRun(
         Path directory = settings.dataDirectory(dataDirectory, DataFolder.RUN_DEFAULT);
         try {
             return run(directory, out, warnings);
-        } catch (IOException | AgentException | IllegalArgumentException e) {
+        } catch (IOException | AgentException | StartRefusedException | IllegalArgumentException e) {
             String advice = new LastGoodConfig(new DataFolder(directory)).advice();
-            AgentException error = ErrorTranslator.toAgentException(e);
+            AgentException error = StartErrors.translate(e);
             if (advice.isEmpty() || error.exitCode() == ExitCode.CORRUPTION) {
                 throw e;
             }
@@ -60,19 +62,18 @@ public record NodeRun(
 
     private ExitCode run(Path directory, PrintWriter out, @Nullable PrintWriter warnings) throws Exception {
         DataFolder folder = new DataFolder(directory);
-        RestoredFolder.finishReplacing(folder);
-        folder.requireNotOfEtcd();
+        var unused = DirectoryStart.settle(folder);
         Configuration configuration = settings.load(folder, warnings);
         AgentLogging.setFormat(configuration);
         new LastGoodConfig(folder).requireTlsMode(configuration);
-        if (configuration.isSecured() && !folder.isInitialised()) {
-            throw new AgentException(
-                    ExitCode.USAGE,
-                    "No node found in " + directory + ". Create one: node-agent init, or node-agent join <token>");
-        }
+        StartIntent intent = configuration.isSecured()
+                ? StartIntent.RUN_SECURED
+                : initialCluster.isBlank() ? StartIntent.RUN_ALONE : StartIntent.RUN_STATIC;
+        StartAction action = DirectoryStart.prepare(folder, intent);
         NodeSettings node = node(configuration, directory);
         requireFree(node, warnings);
-        if (!new NodeRepair(folder, node).isRejoining() && restoreIfFounding(folder, configuration, node)) {
+        if ((action == StartAction.FOUND || action == StartAction.RESTORE)
+                && restoreBackup(folder, configuration, node, action)) {
             configuration = settings.load(folder, null);
             node = node(configuration, directory);
         }
@@ -85,19 +86,14 @@ public record NodeRun(
                     return again;
                 },
                 again -> node(again, directory),
-                new NodeRepair(folder, node),
+                new NodeRepair(folder, node, intent),
                 out);
     }
 
     /** Restores the backup of a standalone node without data, and returns whether it has done so. */
-    private boolean restoreIfFounding(DataFolder folder, Configuration configuration, NodeSettings node)
+    private boolean restoreBackup(DataFolder folder, Configuration configuration, NodeSettings node, StartAction action)
             throws IOException, InterruptedException {
-        FounderRestore founder = FounderRestore.in(folder, configuration, settings.file(folder));
-        if (folder.hasData()
-                || !node.peers().isEmpty()
-                || JoinTicket.read(folder).isPresent()) {
-            return false;
-        }
+        FounderRestore founder = new FounderRestore(folder, configuration, settings.file(folder), action);
         AgentLogging.setLevel(configuration);
         if (!node.secured()) {
             founder.await(DatastoreConfig.builder(folder.root())
@@ -107,10 +103,7 @@ public record NodeRun(
                     .build());
             return founder.hasRestored();
         }
-        AgentException objection = founder.objection("To bring the cluster back, use node-agent restore instead.");
-        if (objection != null) {
-            throw objection;
-        }
+        founder.requireNoHistory();
         return false;
     }
 

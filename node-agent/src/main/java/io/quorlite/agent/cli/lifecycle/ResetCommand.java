@@ -9,7 +9,9 @@ import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.OldData;
+import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Files;
@@ -33,9 +35,8 @@ public final class ResetCommand extends AgentCommand {
     @Override
     public ExitCode execute() throws Exception {
         DataFolder folder = folder();
-        folder.requireAccess();
-        OldData.finishInPlace(folder);
-        if (!OldData.exists(folder)) {
+
+        if (!OldData.exists(folder, DirectoryStart.prepare(folder, StartIntent.RESET))) {
             out().println((Files.exists(folder.root())
                             ? "nothing to reset: no node found in "
                             : "nothing to reset: no such directory: ")

@@ -7,6 +7,7 @@ import io.quorlite.agent.host.service.ServiceFile;
 import io.quorlite.agent.host.service.ServiceProgram;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ public final class ServiceCommands {
 
         @Override
         public ExitCode execute() throws Exception {
-            folder().requireOwnProcess();
+            DirectoryStart.requireAgent(folder());
             DataFolder folder = folder();
             InitSystem kind = initSystem == null ? InstalledService.initSystem() : initSystem;
             if (kind == InitSystem.NONE) {

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cluster.upgrade;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -178,7 +179,7 @@ public final class NodeUpgrade {
     private void change(String self, UpgradeState change) throws IOException, InterruptedException {
         // The cluster-wide upgrade lock must not expire before the node has stopped, copied its database and started,
         // and possibly returned to its previous version.
-        long bytes = Files.size(folder.root().resolve("db").resolve("quorlite.db"));
+        long bytes = Files.size(DataFile.keyValueDatabase(folder.root()));
         Duration lockTtl = startMax.multipliedBy(3).plusSeconds(bytes / COPY_BYTES_PER_SECOND);
         cluster.acquireLock(self, change.wanted().version(), lockTimeout, lockTtl);
         try {

@@ -1,5 +1,6 @@
 package io.quorlite.agent.data.migration;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Sha256;
 import io.quorlite.mvcc.KeyValue;
@@ -29,7 +30,7 @@ public record CopyReceipt(long revision, String digest) {
     public static Path file(Path directory, String description) {
         Digest name = new Digest();
         name.sha256.update(description.getBytes(StandardCharsets.UTF_8));
-        return directory.resolve("copy-" + name.hex().substring(0, 16));
+        return DataFile.COPY_RECEIPT.in(directory, name.hex().substring(0, 16));
     }
 
     /**

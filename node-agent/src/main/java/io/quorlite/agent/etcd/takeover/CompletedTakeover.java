@@ -1,6 +1,7 @@
 package io.quorlite.agent.etcd.takeover;
 
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -62,7 +63,7 @@ final class CompletedTakeover {
      * puts it there if the node has already recreated {@code member} for the placeholder file.
      */
     private static void requireNotNested(EtcdDirectory etcd) throws IOException {
-        Path member = etcd.root().resolve("member");
+        Path member = DataFile.ETCD_MEMBER.in(etcd.root());
         if (new EtcdDirectory(member, etcd.wal()).hasDatabase()) {
             throw new AgentException(
                     ExitCode.CONFLICT,
@@ -96,7 +97,7 @@ final class CompletedTakeover {
         log.warn(
                 "{} has been replaced by a restored snapshot at revision {}, which is now taken over; the previous"
                         + " data was moved to {}",
-                etcd.root().resolve("member"),
+                DataFile.ETCD_MEMBER.in(etcd.root()),
                 now.data().revision(),
                 aside);
     }

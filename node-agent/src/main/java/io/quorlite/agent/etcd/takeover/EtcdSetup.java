@@ -1,5 +1,6 @@
 package io.quorlite.agent.etcd.takeover;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.http.Json;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public record EtcdSetup(String walDirectory, boolean peersUseTls) {
     private static final Logger log = LoggerFactory.getLogger(EtcdSetup.class);
-    private static final String FILE = "etcd-flags";
+    private static final String FILE = DataFile.ETCD_FLAGS.fileName();
 
     /** Returns the setup of the latest start in {@code root}, or empty if that start was by release 0.3. */
     static Optional<EtcdSetup> recorded(Path root) throws IOException {

@@ -1,6 +1,7 @@
 package io.quorlite.agent.etcd.takeover;
 
 import io.quorlite.internal.storage.directory.PreparedDirectory;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Suggestion;
@@ -65,7 +66,7 @@ public final class Placeholder implements AutoCloseable {
         log.warn(
                 "{} was deleted or moved, but Quorlite's data is not in there and is kept. To wipe this member, stop it"
                         + " and run: node-agent reset{}",
-                root.resolve("member"),
+                DataFile.ETCD_MEMBER.in(root),
                 Suggestion.dataDir(root));
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.agent.etcd.takeover;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.node.internal.host.config.InPlaceMove;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * moves can be repeated after a crash. The caller holds the data directory's lock.
  */
 record RetiredFiles(EtcdDirectory etcd) {
-    static final String NAME = "etcd-before-takeover";
+    static final String NAME = DataFile.RETIRED_ETCD.fileName();
 
     private static final Pattern SNAP_FILES = Pattern.compile(".*\\.(snap|snap\\.db|broken)");
     private static final Pattern WAL_FILES = Pattern.compile(".*\\.(wal|tmp|broken)");
@@ -80,7 +81,7 @@ record RetiredFiles(EtcdDirectory etcd) {
 
     /** Returns the directories that may hold the retired files of {@code directory}, the preferred one first. */
     private List<Path> places(Path directory) {
-        Path member = etcd.root().resolve("member");
+        Path member = DataFile.ETCD_MEMBER.in(etcd.root());
         return directory.startsWith(member)
                 ? List.of(etcd.root().resolve(NAME).resolve(member.relativize(directory)), directory.resolve(NAME))
                 : List.of(directory.resolve(NAME));

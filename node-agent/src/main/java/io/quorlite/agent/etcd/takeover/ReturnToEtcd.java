@@ -3,6 +3,7 @@ package io.quorlite.agent.etcd.takeover;
 import io.quorlite.internal.backup.changes.LoggedData;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.host.config.InPlaceMove;
@@ -31,7 +32,7 @@ public final class ReturnToEtcd implements AutoCloseable {
     private ReturnToEtcd(Path root, StoppedDirectory stopped) {
         this.root = root;
         this.stopped = stopped;
-        this.scratch = root.resolve(".restoring");
+        this.scratch = DataFile.RESTORE_STAGING.in(root);
     }
 
     /** A change that has been checked and prepared. Nothing has changed until {@link #apply} is called. */

@@ -6,7 +6,6 @@ import io.quorlite.agent.etcd.peer.PeerServer;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.disk.DiskSpace;
-import io.quorlite.node.internal.host.config.InPlaceMove;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -49,14 +48,12 @@ public final class Takeover {
 
     private static void resume(EtcdDirectory etcd, TakeoverPeers peers) throws IOException {
         Path root = etcd.root();
-        if (!PreparedDirectory.isCommitted(root) && !InPlaceMove.isInterrupted(root)) {
+        if (!PreparedDirectory.isCommitted(root)) {
             return;
         }
         try (DirectoryLock lock = DirectoryLock.take(root)) {
             DiskSpace.freeSpaceForStart(root);
-            if (InPlaceMove.isInterrupted(root)) {
-                InPlaceMove.finish(root);
-            }
+
             if (PreparedDirectory.isCommitted(root)) {
                 CompletedTakeover.resume(etcd, peers);
             }

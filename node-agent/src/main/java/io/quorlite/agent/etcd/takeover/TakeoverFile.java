@@ -1,5 +1,6 @@
 package io.quorlite.agent.etcd.takeover;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The file {@code etcd-takeover} in a data directory, which holds the member's {@link TakeoverState}. Stateless. */
 final class TakeoverFile {
-    static final String NAME = "etcd-takeover";
+    static final String NAME = DataFile.ETCD_TAKEOVER.fileName();
 
     private TakeoverFile() {}
 

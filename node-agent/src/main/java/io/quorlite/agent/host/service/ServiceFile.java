@@ -1,5 +1,6 @@
 package io.quorlite.agent.host.service;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
@@ -76,7 +77,7 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 + "StartLimitIntervalSec=0\n"
                 + "# Start only after init or join; otherwise a new standalone node would be created\n"
                 + condition(folder.config())
-                + condition(root.resolve("identity")) + condition(root.resolve(InPlaceMove.JOURNAL))
+                + condition(DataFile.IDENTITY.in(root)) + condition(root.resolve(InPlaceMove.JOURNAL))
                 + "\n"
                 + "[Service]\n"
                 + "Type=exec\n"
@@ -172,7 +173,8 @@ public record ServiceFile(Path path, String name, String content, boolean execut
                 + "\n"
                 + "# Start only after init or join; otherwise a new standalone node would be created\n"
                 + "start_pre() {\n"
-                + "    if ! [ -e " + shellWord(folder.config()) + " ] && ! [ -e " + shellWord(root.resolve("identity"))
+                + "    if ! [ -e " + shellWord(folder.config()) + " ] && ! [ -e "
+                + shellWord(DataFile.IDENTITY.in(root))
                 + " ]; then\n"
                 + "        eerror \"There is no node yet. Run node-agent init or node-agent join\"\n"
                 + "        return 1\n"

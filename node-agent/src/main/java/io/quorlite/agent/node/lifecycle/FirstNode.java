@@ -7,8 +7,10 @@ import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.runtime.ProvidedCa;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.NodeSetup;
-import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.setup.StartAction;
+import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -23,11 +25,15 @@ import org.jspecify.annotations.Nullable;
 public final class FirstNode {
     private final DataFolder folder;
 
-    /** @throws AgentException if the directory already has a node, or its data belongs to another user */
+    /** Checks the directory. Throws if it already has a node, or its data belongs to another user */
     public FirstNode(DataFolder folder) throws IOException {
         this.folder = folder;
-        requireNew(folder);
-        if (folder.hasData()) {
+        if (DirectoryStart.prepare(folder, StartIntent.INIT) == StartAction.ADOPT) {
+            if (new BackgroundProcess(folder).process().isPresent()) {
+                throw new AgentException(
+                        ExitCode.CONFLICT,
+                        "A plaintext node is running in " + folder.root() + ". Stop it first; init keeps its data.");
+            }
             // check first, so that init creates no files that the data directory's owner cannot open
             new NodeStart(folder).requireOwner();
         }
@@ -55,24 +61,6 @@ public final class FirstNode {
                 rollBack(hadCertificates);
             }
             throw e;
-        }
-    }
-
-    private static void requireNew(DataFolder folder) throws IOException {
-        folder.requireAccess();
-        RestoredFolder.finishReplacing(folder);
-        folder.requireNotOfEtcd();
-        if (folder.isInitialised()) {
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "INITIALISED",
-                    "A node already exists in " + folder.root() + ".",
-                    "Start it: node-agent start; check it: node-agent status; or move its data aside: node-agent reset");
-        }
-        if (new BackgroundProcess(folder).process().isPresent()) {
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "A plaintext node is running in " + folder.root() + ". Stop it first; init keeps its data.");
         }
     }
 

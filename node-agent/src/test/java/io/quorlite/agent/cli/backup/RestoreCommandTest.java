@@ -10,6 +10,7 @@ import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
 import io.quorlite.node.internal.data.restore.RestoreChanges;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.OldData;
 import io.quorlite.node.internal.setup.RestoredFolder;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -207,7 +208,7 @@ class RestoreCommandTest {
         Files.writeString(made.resolve("b"), "new");
         Files.writeString(folder.resolve(".moving"), phase + "\nold-20300101-000000\n.restoring\n");
 
-        RestoredFolder.finishReplacing(new DataFolder(folder));
+        DirectoryStart.settle(new DataFolder(folder));
 
         for (String name : List.of("a", "b")) {
             assertThat(folder.resolve(name)).hasContent("new");

@@ -23,10 +23,11 @@ import io.quorlite.node.internal.cluster.replicas.ReplicaPeers;
 import io.quorlite.node.internal.cluster.replicas.Replicas;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.host.config.DataFolder;
-import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.DirectoryStart;
+import io.quorlite.node.internal.setup.DirectorySurvey;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.tls.TlsIdentity;
@@ -107,18 +108,22 @@ final class EmbeddedReplicas implements ReplicaPeers {
                 listen, identity, (certificate, address) -> new AdminCaller(AdminCaller.Kind.NODE, "replica", address));
     }
 
-    /** Moves the data of a member aside if its cluster has removed it, and discards an unfinished join. */
-    void discardIfDropped() throws IOException, InterruptedException {
+    /** Moves the data of a member aside if its cluster has removed it, and returns whether it has done so. */
+    boolean retireIfDropped() throws IOException, InterruptedException {
         MemberIdentity own = IdentityFile.find(folder.root());
         boolean dropped = own != null
-                && (Files.exists(folder.removedMarker()) || replicas.isDropped(own.clusterId(), own.memberId(), this));
-        if (dropped || (!folder.hasData() && Files.exists(folder.pki()))) {
+                && (DirectorySurvey.of(folder).isRemoved()
+                        || replicas.isDropped(own.clusterId(), own.memberId(), this));
+        if (dropped) {
+            DirectoryStart.retireMember(folder, "this member was removed from the cluster");
+        }
+        return dropped;
+    }
+
+    /** Deletes the certificates of a former member or of an unfinished join. */
+    void discardCredentials() throws IOException {
+        if (Files.exists(folder.pki())) {
             try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
-                if (dropped) {
-                    LOG.warn(
-                            "this member was removed from the cluster, so a new one starts; its data was moved to {}",
-                            InPlaceMove.moveNodeAside(folder.root()));
-                }
                 JoinTicket.delete(folder);
                 new PkiDirectory(folder.pki()).clear();
             }

@@ -6,30 +6,31 @@ import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.etcd.internal.ProtobufVersion;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
-import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.jdbc.session.internal.HeapBudget;
-import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.Hosting;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.JoinAdmission;
 import io.quorlite.node.internal.setup.NodeRepair;
 import io.quorlite.node.internal.setup.NodeSetup;
-import io.quorlite.node.internal.setup.OldData;
-import io.quorlite.node.internal.setup.RestoredFolder;
-import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.setup.StartAction;
+import io.quorlite.node.internal.setup.StartIntent;
+import io.quorlite.node.internal.setup.StartRefusal;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -79,10 +80,8 @@ public record EmbeddedStart(
         HeapBudget.requireValid();
 
         ProtobufVersion.requireSupported();
-        folder.requireAccess();
-        RestoredFolder.finishReplacing(folder);
-        folder.requireNotOfEtcd();
-        NodeRepair.repairIdentity(folder);
+        StartIntent intent = intent();
+        StartAction action = DirectoryStart.prepare(folder, intent, token == null ? 0 : token.clusterId());
 
         Map<SettingKey, String> stored = new EnumMap<>(
                 Map.of(SettingKey.ADVERTISE_HOST, "127.0.0.1", SettingKey.LISTEN_CLIENT, NodeSettings.OFF));
@@ -105,16 +104,28 @@ public record EmbeddedStart(
             return loaded;
         };
         NodeSettings settings = NodeSettings.of(loader.get(), folder.root(), "", clusterToken);
-        NodeRepair repair = new NodeRepair(folder, settings);
-        FounderRestore founder = FounderRestore.in(folder, loader.get(), folder.config());
+        NodeRepair repair = new NodeRepair(folder, settings, intent);
         EmbeddedReplicas peers = replicas == 0 ? null : new EmbeddedReplicas(folder, settings, replicas, secret);
         boolean firstStart = !folder.hasData();
-        if (!repair.isRejoining()) {
-            if (peers != null) {
-                prepareReplica(stored, settings, founder, peers);
-            } else {
-                prepare(stored, settings, founder, identity);
+        if (peers != null && action == StartAction.OPEN && peers.retireIfDropped()) {
+            action = DirectoryStart.prepare(folder, intent);
+        }
+        FounderRestore founder = new FounderRestore(folder, loader.get(), folder.config(), action);
+        switch (action) {
+            case JOIN_OR_FOUND, JOIN_OR_RESTORE ->
+                prepareReplica(stored, settings, founder, Objects.requireNonNull(peers));
+            case JOIN -> join(stored, settings, Objects.requireNonNull(token));
+            case FOUND -> {
+                founder.requireNoHistory();
+                found(stored);
             }
+            case ADOPT -> {
+                if (QuorumLoss.inspect(folder.root()).members().size() != 1) {
+                    throw StartRefusal.NO_CLUSTER_CA.in(folder);
+                }
+                found(stored);
+            }
+            default -> {} // the repair runs a rejoin
         }
         // A restore may have added settings, so they are loaded again.
         Node node = repair.start(
@@ -139,56 +150,25 @@ public record EmbeddedStart(
     private void prepareReplica(
             Map<SettingKey, String> stored, NodeSettings settings, FounderRestore founder, EmbeddedReplicas peers)
             throws IOException, InterruptedException {
-        peers.discardIfDropped();
-        if (folder.hasData()) {
-            prepare(stored, settings, founder, null);
-            return;
-        }
+
         NodeSetup.of(folder, stored).write();
-        markEmbedded();
+        NodeLauncher.APPLICATION.claim(folder);
+        peers.discardCredentials();
         JoinToken issued = peers.awaitToken(() -> founder.attempt(settings.firstMember()));
         if (issued != null) {
+            DirectoryStart.retireMember(folder, "this member has lost its data");
+
             join(stored, settings, issued);
         } else if (!founder.hasRestored()) {
             found(stored);
         }
     }
 
-    private void prepare(
-            Map<SettingKey, String> stored,
-            NodeSettings settings,
-            FounderRestore founder,
-            @Nullable MemberIdentity identity)
-            throws IOException {
-        if (token != null && identity != null && token.clusterId() != 0 && token.clusterId() != identity.clusterId()) {
-            throw new IOException(
-                    "the data in " + folder.root()
-                            + " belongs to another cluster than the join token; omit the token to keep the data, or move the data aside with quorlite reset");
+    private StartIntent intent() {
+        if (replicas > 0) {
+            return StartIntent.EMBEDDED_REPLICA;
         }
-        boolean admitted = JoinTicket.read(folder).isPresent() && new PkiDirectory(folder.pki()).hasNode();
-        if (admitted || (folder.hasData() && folder.isInitialised())) {
-            return;
-        }
-        if (folder.hasData()
-                && !(init && QuorumLoss.inspect(folder.root()).members().size() == 1)) {
-            throw new IOException("the data in " + folder.root()
-                    + " has no cluster CA; remove all other members from its cluster, and start this node with init()");
-        }
-        if (token != null) {
-            join(stored, settings, token);
-        } else if (init && !OldData.isUnfinishedJoin(folder)) {
-            AgentException objection = folder.hasData()
-                    ? null
-                    : founder.objection("To bring the cluster back, run quorlite restore --no-start.");
-            if (objection != null) {
-                throw objection;
-            }
-            found(stored);
-        } else {
-            throw new IOException(
-                    folder.root()
-                            + " has no node, or an unfinished join; call join(token), or init() with an empty directory for a new cluster");
-        }
+        return token != null ? StartIntent.EMBEDDED_JOIN : init ? StartIntent.EMBEDDED_INIT : StartIntent.EMBEDDED_OPEN;
     }
 
     private void join(Map<SettingKey, String> stored, NodeSettings settings, JoinToken with) throws IOException {
@@ -208,12 +188,6 @@ public record EmbeddedStart(
         NodeSetup.of(folder, stored).write();
     }
 
-    private void markEmbedded() throws IOException {
-        if (!folder.isEmbedded()) {
-            DurableFile.replace(folder.embeddedMarker(), "");
-        }
-    }
-
     @Override
     public void configure(DatastoreConfig.Builder config) {
         sql.accept(config);
@@ -221,7 +195,7 @@ public record EmbeddedStart(
 
     @Override
     public void opened(Datastore store) throws IOException {
-        markEmbedded();
+        NodeLauncher.APPLICATION.claim(folder);
         JoinTicket.delete(folder); // the store has saved the ticket's IDs
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.runtime;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +32,7 @@ public final class DirectoryHolder {
     }
 
     static boolean holds(long pid, Path directory) throws IOException {
-        Path lock = directory.resolve("lock");
+        Path lock = DataFile.LOCK.in(directory);
         if (!Files.exists(lock)) {
             return false;
         }

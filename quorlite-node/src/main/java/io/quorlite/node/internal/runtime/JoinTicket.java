@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.runtime;
 
 import io.quorlite.datastore.DatastoreConfig.Invitation;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.http.Json;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * from when the join request is accepted until the node is a member. Both are 16 hexadecimal digits.
  */
 public record JoinTicket(String clusterId, String memberId) {
-    private static final String FILE = "joining";
+    private static final String FILE = DataFile.JOIN_TICKET.fileName();
 
     private static Path file(DataFolder folder) {
         return folder.root().resolve(FILE);

@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.runtime;
 
 import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.admin.api.NodeRecord;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId the cluster ID, as 16 hexadecimal digits
  */
 public record Peers(String clusterId, List<Peer> others) {
-    private static final String FILE = "peers";
+    private static final String FILE = DataFile.PEERS.fileName();
 
     public Peers {
         Objects.requireNonNull(clusterId);

@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.runtime;
 
 import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
@@ -30,7 +31,7 @@ import org.slf4j.Logger;
  */
 final class ReplacedClusterGuard implements AutoCloseable {
     private static final Logger LOG = Loggers.getLogger(ReplacedClusterGuard.class);
-    private static final String MARKER = "cluster-over";
+    private static final String MARKER = DataFile.CLUSTER_OVER.fileName();
     private static final long POLL_MILLIS = 2_000;
     /**
      * The number of consecutive polls that must find no leader before this node asks its peers whether one has formed a

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.setup;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.Suggestion;
@@ -23,12 +24,12 @@ public record LastGoodConfig(DataFolder folder) {
     private static final Logger LOG = Loggers.getLogger(LastGoodConfig.class);
 
     private Path copy() {
-        return folder.root().resolve("config.last-good");
+        return DataFile.LAST_GOOD_CONFIG.in(folder.root());
     }
 
     /** Returns the configuration files below {@code root}, relative to it. */
     private static List<Path> files(Path root) throws IOException {
-        Path dropIns = root.resolve("config.d");
+        Path dropIns = DataFile.CONFIG_DROP_INS.in(root);
         try (Stream<Path> more = Files.isDirectory(dropIns) ? Files.list(dropIns) : Stream.empty()) {
             return Stream.concat(Stream.of(root.resolve(Configuration.FILE)), more)
                     .filter(Files::isRegularFile)

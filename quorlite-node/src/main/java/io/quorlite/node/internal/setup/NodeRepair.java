@@ -1,13 +1,10 @@
 package io.quorlite.node.internal.setup;
 
-import io.quorlite.internal.storage.directory.DirectoryLock;
-import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.node.internal.cluster.pki.CertificateRole;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.cluster.pki.PkiRepair;
 import io.quorlite.node.internal.host.config.DataFolder;
-import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.runtime.CorruptionAdvice;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.NodeSettings;
@@ -18,40 +15,31 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/** The repairs of a node that {@code node-agent run} starts. Not thread-safe. */
+/** The repairs of a node that {@code node-agent run} or an application starts. Not thread-safe. */
 public final class NodeRepair implements StartRepair {
     private final DataFolder folder;
     private final NodeSettings node;
+    private final StartIntent intent;
     private final Rejoin rejoin;
     private boolean rejoined;
 
-    public NodeRepair(DataFolder folder, NodeSettings node) {
+    public NodeRepair(DataFolder folder, NodeSettings node, StartIntent intent) {
+        this.intent = intent;
         this.folder = folder;
         this.node = node;
         this.rejoin = new Rejoin(folder, node);
     }
 
-    /** Restores the identity file from its spare copy. The agent reads that file before the datastore opens. */
-    public static void repairIdentity(DataFolder folder) throws IOException {
-        if (!InPlaceMove.isInterrupted(folder.root()) && IdentityFile.needsRepair(folder.root())) {
-            try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
-                IdentityFile.repair(folder.root());
-            }
-        }
-    }
-
-    /** Returns whether the node has left its cluster in order to join it again. */
-    public boolean isRejoining() {
-        return rejoin.isRequested();
-    }
-
     @Override
     public void beforeStart() throws IOException, InterruptedException {
-        repairIdentity(folder);
-        if (node.secured() && folder.hasData() && Files.isDirectory(folder.pki()) && !isRejoining()) {
+        if (DirectoryStart.prepare(folder, intent) == StartAction.OPEN
+                && node.secured()
+                && folder.hasData()
+                && Files.isDirectory(folder.pki())) {
             repairCertificates();
         }
-        if (isRejoining()) {
+        // The repair of the certificates may have requested a rejoin.
+        if (DirectoryStart.prepare(folder, intent) == StartAction.REJOIN) {
             rejoin.complete();
             rejoined = true;
         }

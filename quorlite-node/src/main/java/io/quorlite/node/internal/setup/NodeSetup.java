@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.setup;
 
+import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.Suggestion;
@@ -24,14 +25,12 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The setup that {@code init} and {@code join} share: chooses a new node's name and addresses and writes its
@@ -179,7 +178,7 @@ public final class NodeSetup {
     }
 
     private void chooseName() throws IOException {
-        String stored = storedName();
+        String stored = IdentityFile.memberName(folder.root()).orElse(null);
         String given = settings.get(SettingKey.NAME);
         if (stored != null && given != null && !stored.equals(given)) {
             throw new AgentException(
@@ -190,19 +189,6 @@ public final class NodeSetup {
         String name = stored != null ? stored : given != null ? given : defaultName(host());
         LeafIdentity.requireName(stored != null ? "the data in " + folder.root() : "--name", name);
         settings.put(SettingKey.NAME, name);
-    }
-
-    /** Returns the node name that is stored in the data directory's {@code identity} file, or null if there is none. */
-    private @Nullable String storedName() throws IOException {
-        var identity = folder.root().resolve("identity");
-        if (!Files.exists(identity)) {
-            return null;
-        }
-        return Files.readAllLines(identity).stream()
-                .filter(line -> line.startsWith("name "))
-                .map(line -> line.substring("name ".length()))
-                .findFirst()
-                .orElse(null);
     }
 
     /**

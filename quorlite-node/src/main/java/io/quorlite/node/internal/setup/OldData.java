@@ -1,13 +1,11 @@
 package io.quorlite.node.internal.setup;
 
 import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Suggestion;
-import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
-import io.quorlite.node.internal.runtime.DirectoryHolder;
-import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -15,82 +13,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a previous node's data in a data directory, and moves it aside for {@code join}, {@code reset} and
+ * Moves a previous node's data aside for {@code join}, {@code reset} and
  * {@code restore}. The data is never deleted, and is moved only if the user requests it.
  */
 public final class OldData {
     private OldData() {}
 
     /**
-     * Returns whether the data directory contains files of an interrupted {@code join}. The next {@code join} resumes
-     * from them instead of rejecting them as a previous node's data.
-     */
-    public static boolean isUnfinishedJoin(DataFolder folder) throws IOException {
-        return JoinTicket.read(folder).isPresent() || Files.exists(folder.pki().resolve("join.key"));
-    }
-
-    /**
-     * Throws if the data directory already contains a node, unless that node's {@code join} is unfinished.
-     *
-     * @param clusterId the cluster that this node is to join, or 0 if unknown
-     */
-    public static void requireNone(DataFolder folder, long clusterId) throws IOException {
-        if ((folder.hasData() || folder.isInitialised()) && !isUnfinishedJoin(folder)) {
-            boolean member = folder.isInitialised()
-                    && !Files.exists(folder.removedMarker())
-                    && folder.clusterId().equals(Optional.of(LeafIdentity.hex(clusterId)));
-            if (member) {
-                throw new AgentException(
-                        ExitCode.CONFLICT,
-                        "MEMBER",
-                        "The node in " + folder.root() + " is already a member of that cluster.",
-                        "Start it: node-agent start");
-            }
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "DATA_PRESENT",
-                    "Refused to join: the data directory contains data of cluster " + cluster(folder)
-                            + ". Use --reset to move it to " + folder.root()
-                            + (InPlaceMove.isNeeded(folder.root()) ? "/" : ".") + "old-<timestamp>",
-                    "");
-        }
-    }
-
-    /**
-     * Checks that no node process is using the data directory. A node that is still joining is tolerated if
-     * {@code reset} is false.
-     *
-     * @throws AgentException if any other node is running
-     */
-    public static void requireStopped(DataFolder folder, boolean reset) throws IOException {
-        boolean running = DirectoryHolder.hasNode(folder);
-        if (running && (reset || !isUnfinishedJoin(folder))) {
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "RUNS",
-                    "A node is running in " + folder.root() + ".",
-                    "Stop it first: node-agent stop" + Suggestion.dataDir(folder.root()));
-        }
-    }
-
-    /**
      * Returns the staging directory in which {@code join --reset} prepares the new node while the old node's data is
      * still in the data directory.
      */
     public static DataFolder stagingFolder(DataFolder folder) throws IOException {
-        return stagingFolder(folder, ".joining");
+        return stagingFolder(folder, DataFile.JOIN_STAGING);
     }
 
     /**
      * Returns the staging directory in which a replacement for the data directory is built, on the same file system. It
-     * is a sibling whose name ends in {@code suffix}, or a subdirectory if the data directory cannot be renamed.
+     * is a sibling whose name ends in that of {@code staging}, or a subdirectory if the data directory cannot be renamed.
      */
-    public static DataFolder stagingFolder(DataFolder folder, String suffix) throws IOException {
+    public static DataFolder stagingFolder(DataFolder folder, DataFile staging) throws IOException {
+        String suffix = staging.fileName();
         Path root = folder.root();
         return new DataFolder(
                 InPlaceMove.isNeeded(root) ? root.resolve(suffix) : root.resolveSibling(root.getFileName() + suffix));
@@ -100,42 +46,13 @@ public final class OldData {
      * Returns whether the data directory has anything to move aside. A directory that cannot be renamed, such as a
      * mount point, counts only if it contains a node's files, because it could be an unrelated disk.
      */
-    public static boolean exists(DataFolder folder) throws IOException {
-        if (!InPlaceMove.isNeeded(folder.root())) {
-            return Files.exists(folder.root());
-        }
-        return folder.hasData()
-                || Files.exists(folder.removedMarker())
-                || isUnfinishedJoin(folder)
-                || folder.isInitialised();
-    }
-
-    /**
-     * Finishes an interrupted {@link InPlaceMove}, the file-by-file replacement of a data directory that cannot be
-     * renamed. Does nothing if there is none.
-     */
-    public static void finishInPlace(DataFolder folder) throws IOException {
-        if (InPlaceMove.isInterrupted(folder.root())) {
-            try (DirectoryLock directoryLock = lock(folder)) {
-                InPlaceMove.finish(folder.root());
-            }
-        }
+    public static boolean exists(DataFolder folder, StartAction planned) throws IOException {
+        return planned == StartAction.REPLACE || (Files.exists(folder.root()) && !InPlaceMove.isNeeded(folder.root()));
     }
 
     /** Moves the data directory aside, renames the directory {@code staging} to take its path, and returns the old data's new location. If renaming {@code staging} fails, the old directory is moved back. */
     public static Path replace(DataFolder folder, DataFolder staging) throws IOException {
         return moveAside(folder, staging.root());
-    }
-
-    /**
-     * Completes a {@code join --reset} that crashed after it moved the old data directory aside, by renaming the
-     * staging directory to the data directory's path. Does nothing otherwise.
-     */
-    public static void finishReplacing(DataFolder folder) throws IOException {
-        DataFolder staging = stagingFolder(folder);
-        if (Files.notExists(folder.root()) && JoinTicket.read(staging).isPresent()) {
-            DurableFile.rename(staging.root(), folder.root());
-        }
     }
 
     /**
@@ -178,24 +95,19 @@ public final class OldData {
     }
 
     private static Path moveInPlace(DataFolder folder, @Nullable Path staging) throws IOException {
-        Path aside = InPlaceMove.unused(folder.root().resolve("old-"));
+        Path aside = InPlaceMove.unused(DataFile.OLD_DATA.in(folder.root()));
         try (DirectoryLock directoryLock = lock(folder)) {
             InPlaceMove.run(folder.root(), aside, staging);
         }
         return aside;
     }
 
-    private static DirectoryLock lock(DataFolder folder) {
+    static DirectoryLock lock(DataFolder folder) {
         try {
             return DirectoryLock.take(folder.root());
         } catch (IOException e) {
             throw new AgentException(ExitCode.CONFLICT, "RUNS", "Nothing was moved: " + e.getMessage() + ".", "");
         }
-    }
-
-    /** Returns the abbreviated ID of the cluster whose data is in {@code folder}, or "unknown". */
-    private static String cluster(DataFolder folder) throws IOException {
-        return folder.clusterId().map(LeafIdentity::shortId).orElse("unknown");
     }
 
     /**
@@ -218,6 +130,6 @@ public final class OldData {
 
     /** Returns the staging directory for files that {@link InPlaceMove} adds to the data directory. */
     public static DataFolder innerStagingFolder(DataFolder folder) {
-        return new DataFolder(folder.root().resolve(".restoring"));
+        return new DataFolder(DataFile.RESTORE_STAGING.in(folder.root()));
     }
 }

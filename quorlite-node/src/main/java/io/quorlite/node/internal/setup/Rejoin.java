@@ -1,13 +1,18 @@
 package io.quorlite.node.internal.setup;
 
 import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.directory.IdentityFile;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.directory.StorePresence;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.FileTrees;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.node.internal.admin.api.TokenReply;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.client.Endpoint;
+import io.quorlite.node.internal.admin.routes.JoinOperations;
 import io.quorlite.node.internal.cluster.pki.CertificateRole;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
@@ -16,9 +21,6 @@ import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.MalformedTokenException;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
-import io.quorlite.node.internal.host.config.TextFile;
-import io.quorlite.node.internal.runtime.CorruptionAdvice;
-import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -26,21 +28,24 @@ import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Replaces a member whose Raft files or certificate are corrupt with a new member on the same node. The old member may have forgotten votes, so its ID is never used again. The data is moved aside only after a quorum of the other members has removed that ID. */
+/** Replaces a member whose files are corrupt or lost with a new member on the same node. The old member may have forgotten votes, so its ID is never used again.
+ *
+ * <p>The removal revokes the node's certificate, so the node stores a join token first. The data is moved aside only after the cluster has admitted the new member. Each step can be repeated after a crash. */
 record Rejoin(DataFolder folder, NodeSettings node) {
     private static final Logger LOG = Loggers.getLogger(Rejoin.class);
     private static final Duration CALL = Duration.ofSeconds(60);
@@ -48,29 +53,62 @@ record Rejoin(DataFolder folder, NodeSettings node) {
     private static final Duration QUORUM_WAIT = Duration.ofSeconds(30);
     private static final long PAUSE_SECONDS = 3;
 
-    private Path tokenFile() {
-        return folder.root().resolve("rejoin");
+    /** Returns whether the stored token is for another cluster than the directory's data. */
+    static boolean isObsolete(DataFolder folder) throws IOException {
+        JoinToken token = storedToken(folder);
+        MemberIdentity own = token == null ? null : IdentityFile.find(folder.root());
+        return token != null && own != null && own.clusterId() != token.clusterId();
     }
 
-    boolean isRequested() {
-        return Files.exists(tokenFile());
+    private static @Nullable JoinToken storedToken(DataFolder folder) throws IOException {
+        Path file = DataFile.REJOIN_TOKEN.in(folder.root());
+        try {
+            return Files.exists(file) ? JoinToken.parse(Files.readString(file, StandardCharsets.ISO_8859_1)) : null;
+        } catch (MalformedTokenException corrupt) {
+            return null;
+        }
     }
 
-    /** Asks the other members to remove this one, and stores the join token that they return.
+    private DataFolder staging() {
+        return new DataFolder(DataFile.REJOIN_STAGING.in(folder.root()));
+    }
+
+    /** Obtains and stores a join token, after which every start continues the rejoin.
      *
      * @return false if this node knows no other member, or has no intact certificate
-     * @throws AgentException if no quorum responds in time; a supervisor then starts the node again */
+     * @throws StartRefusedException if no quorum responds in time, or the cluster rejects the certificate */
     boolean request(String problem) throws IOException, InterruptedException {
+        if (peers().isEmpty()) {
+            return false;
+        }
+        LOG.error("{}. This node asks to join its cluster again, as a new member; check the disk", problem);
+        try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
+            if (!fetchToken()) {
+                throw StartRefusal.REJOIN_FAILED.in(
+                        folder, problem + ", and the cluster no longer accepts its certificate.", null);
+            }
+            return true;
+        }
+    }
+
+    private boolean fetchToken() throws IOException, InterruptedException {
+        // A member of release 0.5 ignores the parameter, and also removes the caller.
+        Optional<TokenReply> reply = ask("?tokenOnly=true", TokenReply.class);
+        if (reply.isPresent()) {
+            FileTrees.delete(staging().root());
+            DurableFile.replace(
+                    DataFile.REJOIN_TOKEN.in(folder.root()), reply.get().token() + "\n", DurableFile.OWNER_ONLY);
+        }
+        return reply.isPresent();
+    }
+
+    /** Returns clients for the other members by name, or none if this node has no intact certificate. */
+    private Map<String, AdminClient> peers() throws IOException {
         PkiDirectory pki = new PkiDirectory(folder.pki());
-        List<PeerAddress> peers = Peers.read(folder).others().stream()
-                .map(Peers.Peer::admin)
-                .filter(Objects::nonNull)
-                .map(PeerAddress::parse)
-                .toList();
         Optional<Credentials> own = PkiRepair.intact(pki, CertificateRole.NODE);
         own = own.isPresent() ? own : PkiRepair.intact(pki, CertificateRole.ADMIN);
-        if (peers.isEmpty() || own.isEmpty()) {
-            return false;
+        if (own.isEmpty()) {
+            return Map.of();
         }
         SSLContext tls;
         try {
@@ -79,60 +117,77 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot use the certificates in " + pki.path(), e);
         }
-        LOG.error("{}. This node asks to join its cluster again, as a new member; check the disk", problem);
-        Map<PeerAddress, String> obstacles = new LinkedHashMap<>();
-        try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
-            for (long end = System.nanoTime() + QUORUM_WAIT.toNanos();
-                    System.nanoTime() - end < 0;
-                    TimeUnit.SECONDS.sleep(PAUSE_SECONDS)) {
-                for (PeerAddress peer : peers) {
-                    try {
-                        TokenReply reply = new AdminClient(new Endpoint.Remote(peer), tls)
-                                .post("/v1/rejoin", null, TokenReply.class, CALL);
-                        DurableFile.replace(tokenFile(), reply.token() + "\n", DurableFile.OWNER_ONLY);
-                        return true;
-                    } catch (AgentException e) {
-                        obstacles.put(peer, String.valueOf(e.getMessage()));
-                    }
-                }
+        Map<String, AdminClient> clients = new LinkedHashMap<>();
+        for (Peers.Peer peer : Peers.read(folder).others()) {
+            String admin = peer.admin();
+            if (admin != null) {
+                clients.put(peer.name(), new AdminClient(new Endpoint.Remote(PeerAddress.parse(admin)), tls));
             }
         }
-        throw new AgentException(
-                ExitCode.NO_LEADER,
-                "NO_QUORUM",
-                problem + ". No quorum of the other members could replace this one: " + obstacles
-                        + ". Start them, and then this node.",
-                CorruptionAdvice.of(folder));
+        return clients;
     }
 
-    /** Joins with the stored token. Can be repeated after a crash. The node must not start before this has returned. */
-    void complete() throws IOException {
-
-        try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
-            if (folder.hasData()) {
-                JoinTicket.delete(folder);
-                new PkiDirectory(folder.pki()).clear();
-                LOG.warn(
-                        "the cluster has removed the old member; its data was moved to {}",
-                        InPlaceMove.moveNodeAside(folder.root()));
+    /** Sends a request to each member until one succeeds. Returns empty if this node can no longer authenticate as a member. */
+    private <T> Optional<T> ask(String query, Class<T> type) throws IOException, InterruptedException {
+        Map<String, AdminClient> peers = peers();
+        Map<String, String> obstacles = new LinkedHashMap<>();
+        for (long end = System.nanoTime() + QUORUM_WAIT.toNanos();
+                System.nanoTime() - end < 0;
+                TimeUnit.SECONDS.sleep(PAUSE_SECONDS)) {
+            boolean rejected = peers.isEmpty();
+            for (Map.Entry<String, AdminClient> peer : peers.entrySet()) {
+                try {
+                    return Optional.of(peer.getValue().post("/v1/rejoin" + query, null, type, CALL));
+                } catch (AgentException e) {
+                    rejected |= e.exitCode() == ExitCode.IDENTITY || JoinOperations.NOT_A_MEMBER.equals(e.getMessage());
+                    obstacles.put(peer.getKey(), String.valueOf(e.getMessage()));
+                }
             }
-            var unused = JoinAdmission.obtain(
-                    folder,
-                    null,
-                    node,
-                    JoinToken.parse(TextFile.read(tokenFile()).strip()),
-                    JOIN,
-                    new LoggedProgress());
-            DurableFile.delete(tokenFile());
-        } catch (AgentException | CertificateException | MalformedTokenException e) {
-            // A cause such as a wrong clock can pass, so the exit code lets a supervisor retry.
-            throw new AgentException(
-                    ExitCode.INTERNAL_ERROR,
-                    "JOIN_FAILED",
-                    "This node cannot join its cluster again: " + e.getMessage(),
-                    "If that persists: " + Suggestion.on("a member", "add-node")
-                            + "; then here: node-agent join --reset <token>");
+            if (rejected) {
+                LOG.info("the cluster no longer accepts the old member: {}", obstacles);
+                return Optional.empty();
+            }
         }
+        throw StartRefusal.NO_QUORUM.in(folder, obstacles + ".", null);
+    }
+
+    /** Runs all remaining steps. The node must not start before this has returned. */
+    void complete() throws IOException, InterruptedException {
+        Path root = folder.root();
+        if (!DataFile.REJOIN_TOKEN.existsIn(root) && !request("the node in " + root + " has lost its data")) {
+            throw (folder.hasData() ? StartRefusal.IDENTITY_LOST : StartRefusal.DATA_LOST).in(folder);
+        }
+        try (DirectoryLock lock = DirectoryLock.take(root)) {
+            if (StorePresence.in(root) == StorePresence.NONE) {
+                admit(folder);
+            } else {
+                replaceOldMember();
+            }
+            DurableFile.delete(DataFile.REJOIN_TOKEN.in(root));
+        } catch (AgentException | CertificateException e) {
+            throw StartRefusal.REJOIN_FAILED.in(folder, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void replaceOldMember() throws IOException, InterruptedException, CertificateException {
+        JoinToken token = storedToken(folder);
+        boolean usable = token != null && token.expires().isAfter(Instant.now().plus(JOIN));
+        if (usable || fetchToken()) {
+            var unused = ask("?removeOnly=true", Object.class);
+        }
+        admit(staging()); // fails while the old member has the name
+        new PkiDirectory(folder.pki()).clear();
+        LOG.warn(
+                "the cluster has removed the old member; its data was moved to {}",
+                InPlaceMove.replaceNode(folder.root(), staging().root()));
+    }
+
+    private void admit(DataFolder into) throws IOException, CertificateException {
+        JoinToken token = storedToken(folder);
+        if (token == null) {
+            throw StartRefusal.REJOIN_FAILED.in(folder, "its stored join token is corrupt.", null);
+        }
+        var unused = JoinAdmission.obtain(into, null, node, token, JOIN, new LoggedProgress());
     }
 
     static final class LoggedProgress implements ProgressListener {

@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.setup;
 
 import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.FileTrees;
@@ -8,6 +9,7 @@ import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import java.io.IOException;
@@ -29,11 +31,11 @@ public final class RestoredFolder implements RestoreDestination {
     private final boolean replaces;
     private final @Nullable NodeSetup setup; // null if the node already has a configuration
 
-    private RestoredFolder(DataFolder folder, DataFolder staging, @Nullable NodeSetup setup) {
+    private RestoredFolder(DataFolder folder, DataFolder staging, boolean replaces, @Nullable NodeSetup setup) {
         this.folder = folder;
         this.staging = staging;
         this.setup = setup;
-        this.replaces = folder.hasData() || folder.isInitialised();
+        this.replaces = replaces;
     }
 
     /**
@@ -43,33 +45,16 @@ public final class RestoredFolder implements RestoreDestination {
      * @param given the command-line settings, used only if the node has no configuration yet
      */
     public static RestoredFolder of(DataFolder folder, Map<SettingKey, String> given) throws IOException {
-        boolean replaces = folder.hasData() || folder.isInitialised();
+        boolean replaces = DirectoryStart.preview(folder, StartIntent.RESTORE, 0) == StartAction.REPLACE;
 
-        DataFolder staging = replaces ? stagingFolder(folder) : OldData.innerStagingFolder(folder);
+        DataFolder staging =
+                replaces ? OldData.stagingFolder(folder, DataFile.RESTORE_STAGING) : OldData.innerStagingFolder(folder);
         if (folder.isInitialised()) {
-            return new RestoredFolder(folder, staging, null);
+            return new RestoredFolder(folder, staging, replaces, null);
         }
         NodeSetup setup = NodeSetup.of(replaces ? staging : folder, given);
         var unused = setup.checkHost();
-        return new RestoredFolder(folder, staging, setup);
-    }
-
-    private static DataFolder stagingFolder(DataFolder folder) throws IOException {
-        return OldData.stagingFolder(folder, ".restoring");
-    }
-
-    /**
-     * Completes a restore that crashed after it moved the old data directory aside, by renaming the staging directory
-     * to the data directory's path. Without this step, the node would start with an empty store.
-     */
-    public static void finishReplacing(DataFolder folder) throws IOException {
-        OldData.finishInPlace(folder);
-        DataFolder staging = stagingFolder(folder);
-        if (Files.notExists(folder.root())
-                && staging.isInitialised()
-                && staging.clusterId().isPresent()) {
-            DurableFile.rename(staging.root(), folder.root());
-        }
+        return new RestoredFolder(folder, staging, replaces, setup);
     }
 
     @Override
@@ -94,9 +79,7 @@ public final class RestoredFolder implements RestoreDestination {
     @Override
     public @Nullable Path make(Data data, Map<SettingKey, String> added) throws IOException {
         NodeSettings settings = settings(configuration());
-        if (!replaces && Files.exists(folder.root().resolve("db/quorlite.db"))) {
-            throw new IOException("the directory " + folder.root() + " already contains data; use an empty directory");
-        }
+
         FileTrees.delete(staging.root()); // an interrupted restore may have left it
         boolean existed = Files.exists(folder.root());
         boolean done = false;
@@ -143,18 +126,19 @@ public final class RestoredFolder implements RestoreDestination {
     }
 
     private void copySettings() throws IOException {
-        Path dropIns = folder.root().resolve("config.d");
+        Path dropIns = DataFile.CONFIG_DROP_INS.in(folder.root());
         if (Files.isDirectory(dropIns)) {
-            DurableFile.createDirectories(staging.root().resolve("config.d"));
+            DurableFile.createDirectories(DataFile.CONFIG_DROP_INS.in(staging.root()));
             for (Path file : entries(dropIns)) {
                 if (Files.isRegularFile(file)) {
                     DurableFile.copy(
-                            file, staging.root().resolve("config.d").resolve(String.valueOf(file.getFileName())));
+                            file,
+                            DataFile.CONFIG_DROP_INS.in(staging.root()).resolve(String.valueOf(file.getFileName())));
                 }
             }
         }
         if (folder.isEmbedded()) {
-            DurableFile.copy(folder.embeddedMarker(), staging.embeddedMarker());
+            NodeLauncher.APPLICATION.claim(staging);
         }
         if (Files.exists(folder.memory())) {
             DurableFile.copy(folder.memory(), staging.memory());

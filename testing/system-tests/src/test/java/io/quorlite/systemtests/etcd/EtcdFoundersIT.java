@@ -121,4 +121,47 @@ class EtcdFoundersIT {
         assertThat(m1.etcdctl("get key --print-value-only")).isEqualTo("value\n");
         assertThat(m2.etcdctl("member list")).contains(m1.peerUrl, m2.peerUrl, m3.peerUrl);
     }
+
+    @Test
+    void newTokenFoundsAnotherClusterHostByHost() throws Exception {
+        serve(m1, m2, m3);
+        m1.etcdctl("put old value");
+        for (EtcdProcess member : List.of(m1, m2, m3)) {
+            member.stop();
+            FileTrees.delete(member.directory);
+            member.start("--initial-cluster=" + peerUrls(), "--initial-cluster-token=second");
+            member.awaitOutput(member.name + " started");
+        }
+        m3.awaitReady();
+        m1.awaitReady();
+        m1.etcdctl("put new value");
+        assertThat(m3.etcdctl("get a z")).contains("new").doesNotContain("old");
+    }
+
+    @Test
+    void memberWithoutItsDataDoesNotFoundAgainAndCanBeAddedAgain() throws Exception {
+        serve(m1, m2, m3);
+        m1.etcdctl("put key value");
+        String id = m1.etcdctl("member list")
+                .lines()
+                .filter(line -> line.contains(" m3,"))
+                .findFirst()
+                .orElseThrow()
+                .split(",", -1)[0];
+        for (EtcdProcess member : List.of(m1, m2, m3)) {
+            member.stop();
+        }
+        for (String file : List.of("db", "raft", "identity")) {
+            FileTrees.delete(m3.directory.resolve(file));
+        }
+        start(m3);
+        assertThat(m3.awaitExit()).isOne();
+        assertThat(m3.output()).contains("has lost its data", "etcdctl member remove");
+
+        serve(m1, m2);
+        m1.etcdctl("member remove " + id);
+        m1.etcdctl("member add m3 --peer-urls=" + m3.peerUrl);
+        serve(m3);
+        assertThat(m3.etcdctl("get key")).contains("value");
+    }
 }

@@ -6,6 +6,7 @@ import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.api.TokenList;
 import io.quorlite.node.internal.admin.api.TokenReply;
+import io.quorlite.node.internal.admin.routes.MemberOperations.MemberResult;
 import io.quorlite.node.internal.admin.server.AdminCaller;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.status.LocalNode;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The admin operations that manage join tokens and admit joining nodes, in a cluster with TLS. The methods block. */
 public final class JoinOperations {
+    /** The error by which a rejoining node recognizes its removal, also in a response of release 0.5. */
+    public static final String NOT_A_MEMBER = "Only a member can rejoin, with its own certificate.";
+
     private static final Duration REJOIN_TTL = Duration.ofDays(1);
 
     private final LocalNode node;
@@ -79,14 +83,19 @@ public final class JoinOperations {
         Member old = node.store().members().stream()
                 .filter(member -> member.id() == request.caller().keptBy())
                 .findFirst()
-                .orElseThrow(() ->
-                        new AgentException(ExitCode.CONFLICT, "Only a member can rejoin, with its own certificate."));
+                .orElseThrow(() -> new AgentException(ExitCode.CONFLICT, NOT_A_MEMBER));
         if (old.id() == ownId
                 || node.members()
                         .statusOf(old.id(), NodeStatus.KIND)
                         .handle((status, failure) -> failure == null)
                         .join()) {
             throw new AgentException(ExitCode.CONFLICT, old.name() + " is still running, so it cannot be replaced.");
+        }
+        if (request.flag("removeOnly")) {
+            if (!remove(old)) {
+                throw neededForQuorum(old);
+            }
+            return new MemberResult(NodeRecord.hex(old.id()), old.name(), "removed");
         }
         JoinToken token = admissions
                 .tokens()
@@ -102,13 +111,21 @@ public final class JoinOperations {
                                 node.name(),
                                 ownId),
                         endpoints());
-        if (DatastoreWaits.awaitResult(node.store().memberOrders().remove(old.id()), "removing " + old.name())
-                != MemberOutcome.DONE) {
+        if (!request.flag("tokenOnly") && !remove(old)) {
             var unusedRecord = admissions.tokens().revoke(token.id());
-            throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE, "Removing " + old.name() + " would leave too few reachable voters.");
+            throw neededForQuorum(old);
         }
         return reply(token, REJOIN_TTL, 1);
+    }
+
+    private boolean remove(Member old) throws InterruptedException {
+        return DatastoreWaits.awaitResult(node.store().memberOrders().remove(old.id()), "removing " + old.name())
+                == MemberOutcome.DONE;
+    }
+
+    private static AgentException neededForQuorum(Member old) {
+        return new AgentException(
+                ExitCode.REFUSED_UNSAFE, "Removing " + old.name() + " would leave too few reachable voters.");
     }
 
     private static TokenReply reply(JoinToken token, Duration ttl, int uses) {

@@ -305,6 +305,11 @@ public final class PkiDirectory {
         DurableFile.delete(directory.resolve(JOIN_KEY));
     }
 
+    /** Returns whether a join has begun and has not stored its certificates yet. */
+    public boolean hasJoinKeys() {
+        return Files.exists(directory.resolve(JOIN_KEY));
+    }
+
     private void write(String name, String text, String permissions) throws IOException {
         DurableFile.makePrivateDirectory(directory);
         DurableFile.replace(directory.resolve(name), text, permissions);

@@ -1,7 +1,9 @@
 package io.quorlite.node.internal.cluster.replicas;
 
 import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.support.Sha256;
 import io.quorlite.replication.Member;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,13 +11,19 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster's member list, which a starting member requests from a peer to find its own identity.
  *
  * @param current whether a quorum has confirmed the list
+ * @param tokenHash the hash of the cluster token in the peer's flags; null if it has none, or runs release 0.5 or older
  */
-public record ClusterListing(long clusterId, List<Listed> members, boolean current) {
+public record ClusterListing(
+        long clusterId,
+        List<Listed> members,
+        boolean current,
+        @Nullable String tokenHash) {
     public static final String PATH = "/quorlite/members";
 
     private static final long SYNC_SECONDS = 2;
@@ -41,7 +49,7 @@ public record ClusterListing(long clusterId, List<Listed> members, boolean curre
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return new ClusterListing(store.status().clusterId(), known(store), current);
+        return new ClusterListing(store.status().clusterId(), known(store), current, null);
     }
 
     /** Returns the members and the expected members, as far as {@code store} has applied the log. */
@@ -67,5 +75,20 @@ public record ClusterListing(long clusterId, List<Listed> members, boolean curre
 
     public Optional<Listed> member(long id) {
         return members.stream().filter(member -> member.id() == id).findFirst();
+    }
+
+    public ClusterListing withToken(String token) {
+        return new ClusterListing(clusterId, members, current, hash(token));
+    }
+
+    /** Returns whether this list is known to be of another cluster than the one that {@code founders} form with {@code token}. A different token alone proves nothing, because a member with data ignores its flag. */
+    public boolean isOfOtherCluster(String token, List<Member> founders) {
+        return tokenHash != null
+                && !tokenHash.equals(hash(token))
+                && founders.stream().allMatch(founder -> member(founder.id()).isEmpty());
+    }
+
+    private static String hash(String token) {
+        return HexFormat.of().formatHex(Sha256.of(token));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.data.backup;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.data.backup.targets.S3Settings;
@@ -46,7 +47,7 @@ public record BackupSettings(
     public static final Duration EVERY_MAX = Duration.ofDays(366);
     public static final int KEEP_MAX = 10_000;
 
-    private static final String DIRECTORY_DEFAULT = "backups";
+    private static final String DIRECTORY_DEFAULT = DataFile.BACKUPS.fileName();
 
     /**
      * Reads the settings from a configuration. Relative paths are resolved against {@code dataDirectory}.

@@ -4,9 +4,9 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.internal.support.FileTrees;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousSettings;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
@@ -18,17 +18,17 @@ import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.RestoreDestination;
+import io.quorlite.node.internal.setup.StartAction;
+import io.quorlite.node.internal.setup.StartRefusal;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.server.internal.grpc.AuditLog;
 import io.quorlite.server.internal.grpc.RejectionLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,43 +41,21 @@ import org.slf4j.Logger;
 public final class FounderRestore {
     private static final Logger LOG = Loggers.getLogger(FounderRestore.class);
 
-    /** The file that exists while the datastore's files in the directory are incomplete. */
-    private static final String MARKER = "restoring";
-
-    private static final String START_EMPTY =
-            "To start without that data, set " + SettingKey.BACKUP_CONTINUOUS_BOOTSTRAP.path() + "=empty.";
     private static final long BACKOFF_SECONDS_MAX = 60;
 
     private final DataFolder folder;
     private final Configuration configuration;
     private final Path configFile;
+    private final StartAction action;
     private long backoffSeconds = 1;
     private boolean restored;
 
-    private FounderRestore(DataFolder folder, Configuration configuration, Path configFile) {
+    /** Creates the restore for a planned action, which determines whether the node may start empty if it has no backup. */
+    public FounderRestore(DataFolder folder, Configuration configuration, Path configFile, StartAction action) {
+        this.action = action;
         this.folder = folder;
         this.configFile = configFile;
         this.configuration = configuration;
-    }
-
-    /** Discards the files of an interrupted restore. Call it before deciding whether the directory has data. */
-    public static FounderRestore in(DataFolder folder, Configuration configuration, Path configFile)
-            throws IOException {
-        FounderRestore founder = new FounderRestore(folder, configuration, configFile);
-        founder.discardUnfinished();
-        return founder;
-    }
-
-    private void discardUnfinished() throws IOException {
-        if (Files.exists(folder.root().resolve(MARKER))) {
-            try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
-                for (String name : List.of("identity", "raft", "db", "founding")) {
-                    FileTrees.delete(folder.root().resolve(name));
-                }
-                DurableFile.syncDirectory(folder.root());
-                DurableFile.delete(folder.root().resolve(MARKER));
-            }
-        }
     }
 
     /** Returns whether a backup was restored. The configuration files may then have changed. */
@@ -102,25 +80,22 @@ public final class FounderRestore {
         }
     }
 
-    /** Returns the error for a founder that cannot restore by itself, or null if it may start empty. */
-    public @Nullable AgentException objection(String remedy) {
+    /** Throws a {@link StartRefusedException} unless a founder that cannot restore automatically may start empty. */
+    public void requireNoHistory() {
+        requireMayFound();
         try {
             ContinuousSettings backup = history();
-            return backup == null
-                    ? null
-                    : new AgentException(
-                            ExitCode.REFUSED_UNSAFE,
-                            "BACKUP_EXISTS",
-                            "Refused: this node would found an empty cluster, but " + backup.target()
-                                    + " holds a continuous backup.",
-                            remedy + " " + START_EMPTY);
+            if (backup != null) {
+                throw StartRefusal.BACKUP_EXISTS.in(folder, backup.target(), null);
+            }
         } catch (IOException e) {
-            return new AgentException(
-                    ErrorTranslator.exitCode(e),
-                    "BACKUP_UNREADABLE",
-                    "Cannot found a cluster, because the backup target may hold its data: "
-                            + ErrorTranslator.describe(e) + ".",
-                    START_EMPTY);
+            throw StartRefusal.BACKUP_UNREADABLE.in(folder, ErrorTranslator.describe(e) + ".", e);
+        }
+    }
+
+    private void requireMayFound() {
+        if (!action.mayFound()) {
+            throw StartRefusal.DATA_LOST.in(folder);
         }
     }
 
@@ -138,17 +113,17 @@ public final class FounderRestore {
      * @return whether the node may now start
      */
     public boolean attempt(DatastoreConfig member) throws IOException, InterruptedException {
-        if (folder.hasData() || Files.exists(folder.root().resolve("db/quorlite.db"))) {
-            return true; // never replace remains of data; the datastore reports them
-        }
+
         try {
             ContinuousSettings backup = history();
             if (backup != null) {
                 restore(backup, member);
+            } else {
+                requireMayFound();
             }
             return true;
         } catch (IOException | AgentException | StorageException e) {
-            discardUnfinished();
+            var unused = DirectoryStart.settle(folder);
             LOG.warn(
                     "this node has no data, and is waiting to restore its backup: {} {}",
                     ErrorTranslator.toAgentException(e)
@@ -156,7 +131,7 @@ public final class FounderRestore {
                             .replace("--timeline ", "backup.continuous.bootstrap=")
                             .replace('\n', ' ')
                             .replaceFirst("\\.?$", "."),
-                    START_EMPTY);
+                    action.mayFound() ? StartRefusal.START_EMPTY : "");
             TimeUnit.SECONDS.sleep(backoffSeconds);
             backoffSeconds = Math.min(BACKOFF_SECONDS_MAX, 2 * backoffSeconds);
             return false;
@@ -207,11 +182,12 @@ public final class FounderRestore {
                 if (folder.hasData()) {
                     throw new IOException("another process has just created data in " + folder.root());
                 }
-                DurableFile.replace(folder.root().resolve(MARKER), "");
+                DurableFile.replace(DataFile.RESTORING.in(folder.root()), "");
             }
             data.make(member);
+            DurableFile.delete(DataFile.REMOVED.in(folder.root())); // a lost member may have left it
             ConfigFiles.set(file, added);
-            DurableFile.delete(folder.root().resolve(MARKER));
+            DurableFile.delete(DataFile.RESTORING.in(folder.root()));
             return null;
         }
     }

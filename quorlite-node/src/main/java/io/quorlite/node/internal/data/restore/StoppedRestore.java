@@ -130,9 +130,7 @@ public final class StoppedRestore implements RecoverySequence.Way {
 
     /** Reads the other members from the node's data or, if that is unreadable, from its {@code peers} file. */
     private static List<Member> readOthers(DataFolder folder) {
-        if (!folder.hasData()) {
-            return List.of();
-        }
+
         try {
             LogPosition old = QuorumLoss.inspect(folder.root());
             return old.members().stream()

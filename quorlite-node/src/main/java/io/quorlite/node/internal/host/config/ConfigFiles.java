@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.host.config;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
@@ -49,7 +50,7 @@ public final class ConfigFiles {
         if (!Files.notExists(file)) { // keep a file that is inaccessible, so that reading it reports the error
             files.add(file);
         }
-        Path dropIns = file.resolveSibling("config.d");
+        Path dropIns = file.resolveSibling(DataFile.CONFIG_DROP_INS.fileName());
         if (Files.isDirectory(dropIns)) {
             try (Stream<Path> found = Files.list(dropIns)) {
                 found.filter(path -> DROP_IN.matcher(path.toString()).matches())
@@ -171,7 +172,7 @@ public final class ConfigFiles {
      * modifies manually edited files.
      */
     public static Path dropInOfSet(Path file) {
-        return file.resolveSibling("config.d").resolve("90-set.yaml");
+        return file.resolveSibling(DataFile.CONFIG_DROP_INS.fileName()).resolve("90-set.yaml");
     }
 
     /**

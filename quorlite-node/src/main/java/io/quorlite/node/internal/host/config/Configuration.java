@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.host.config;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 public final class Configuration {
     public static final String API_VERSION = "node-agent/v1";
     /** The name of the configuration file in the data directory. */
-    public static final String FILE = "config.yaml";
+    public static final String FILE = DataFile.CONFIG.fileName();
 
     private final Map<SettingKey, Setting> settings;
 

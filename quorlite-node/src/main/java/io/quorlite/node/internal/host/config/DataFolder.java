@@ -1,5 +1,8 @@
 package io.quorlite.node.internal.host.config;
 
+import io.quorlite.internal.storage.directory.IdentityFile;
+import io.quorlite.internal.storage.directory.StorePresence;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.support.Sha256;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -13,30 +16,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of the agent's files in a node's data directory, next to the datastore's files.
  *
- * <pre>
- * config.yaml, config.d/   the configuration, written by init and join
- * pki/                     certificates and keys
- * run/                     admin.sock, etcd.sock and pid, while the node runs
- * node.log, node.log.1     the current and previous log of a background node
- * removed                  why this node is no longer a member
- * peers                    the other members, for the next start
- * backup-settings          the cluster's settings, for commands
- * memory                   the heap and memory profile of the last start
- * config.last-good/        the configuration files of the last start
- * rejoin                   the join token of a node that is replacing its corrupt data
- * restoring                marks a founder's unfinished restore
- * upgrade/                 the progress of an upgrade, and the data for a rollback
- * embedded                 marks a node that runs inside an application
- * etcd-command             marks a node that runs as the etcd command
- * etcd-flags               the flags of that command that a return to etcd needs
- * cluster-over             which member replaced the cluster with recover force-single
- * </pre>
+ * <p>{@link DataFile} declares the files.
  */
 public record DataFolder(Path root) {
     /** The longest Unix socket path on Linux. */
@@ -100,7 +85,7 @@ public record DataFolder(Path root) {
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
             for (Path descriptor : descriptors) {
                 Path file = linkTarget(descriptor);
-                if (file.endsWith("lock") && Files.exists(file.resolveSibling("identity"))) {
+                if (file.endsWith(DataFile.LOCK.fileName()) && new DataFolder(file.resolveSibling("")).hasData()) {
                     return Optional.of(new DataFolder(file.resolveSibling("")));
                 }
             }
@@ -118,58 +103,8 @@ public record DataFolder(Path root) {
         }
     }
 
-    /**
-     * Checks that this is not an etcd data directory.
-     *
-     * @throws AgentException if the directory contains etcd data but no Quorlite data; a node would start there with an
-     *     empty store
-     */
-    public void requireNotOfEtcd() {
-        requireNoEtcdLauncher();
-        boolean ofEtcd = Stream.of(root.resolve("member"), root)
-                .anyMatch(member -> Files.exists(member.resolve("snap/db"))
-                        || (Files.isDirectory(member.resolve("wal")) && Files.isDirectory(member.resolve("snap"))));
-        if (ofEtcd && !hasData()) {
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "ETCD_DATA",
-                    root + " is an etcd data directory, which Quorlite cannot open: the node would start empty.",
-                    "While etcd is running: etcdctl snapshot save FILE. Then: node-agent restore FILE"
-                            + " --data-dir NEW_DIR. See docs/guides/replace-etcd.md for other ways to migrate.");
-        }
-    }
-
-    /**
-     * Checks that {@code node-agent} can start this node.
-     *
-     * @throws AgentException if the node runs as the {@code etcd} command, whose flags only its launcher has
-     */
-    public void requireNoEtcdLauncher() {
-        if (Files.exists(etcdCommandMarker())) {
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "ETCD_COMMAND",
-                    "The node in " + root + " runs as the etcd command, so node-agent cannot start or replace it.",
-                    "Start, restart or upgrade the node through its launcher, such as the kubelet or systemd. To restore a"
-                            + " backup, start the node first. See docs/guides/replace-etcd.md.");
-        }
-    }
-
-    /** Returns the file that marks a node that runs inside an application. */
-    public Path embeddedMarker() {
-        return root.resolve("embedded");
-    }
-
     public boolean isEmbedded() {
-        return Files.exists(embeddedMarker());
-    }
-
-    /** Throws unless {@code node-agent} manages the node's process. */
-    public void requireOwnProcess() {
-        requireNoEtcdLauncher();
-        if (isEmbedded()) {
-            throw managedByApplication();
-        }
+        return NodeLauncher.of(this) == NodeLauncher.APPLICATION;
     }
 
     /** Returns the error for a request to start, stop or upgrade an embedded node. */
@@ -187,20 +122,20 @@ public record DataFolder(Path root) {
 
     /** Returns the node's copy of the cluster's settings. */
     public Path backupSettings() {
-        return root.resolve("backup-settings");
+        return DataFile.CLUSTER_SETTINGS.in(root);
     }
 
     /** Returns the file with the memory variables of the node's last start. */
     public Path memory() {
-        return root.resolve("memory");
+        return DataFile.MEMORY.in(root);
     }
 
     public Path pki() {
-        return root.resolve("pki");
+        return DataFile.PKI.in(root);
     }
 
     public Path run() {
-        return root.resolve("run");
+        return DataFile.RUN.in(root);
     }
 
     public Path pid() {
@@ -208,7 +143,7 @@ public record DataFolder(Path root) {
     }
 
     public Path log() {
-        return root.resolve("node.log");
+        return DataFile.LOG.in(root);
     }
 
     /**
@@ -216,31 +151,22 @@ public record DataFolder(Path root) {
      * that may write only to its data directory.
      */
     public Path cache() {
-        return root.resolve("cache");
+        return DataFile.CACHE.in(root);
     }
 
     /** Returns the datastore's directory for database files that are being sent or received. */
     public Path staging() {
-        return root.resolve("staging");
+        return DataFile.STAGING.in(root);
     }
 
     /** Returns the directory that holds the progress and rollback data of an upgrade until the upgrade is finalized. */
     public Path upgrade() {
-        return root.resolve("upgrade");
-    }
-
-    /** Returns the file that marks a node whose launcher starts it with the {@code etcd} command. */
-    public Path etcdCommandMarker() {
-        return root.resolve("etcd-command");
+        return DataFile.UPGRADE.in(root);
     }
 
     /** Returns the directory of the {@code etcd} command's self-signed {@code client} or {@code peer} certificate. */
     public Path selfSigned(String side) {
-        return root.resolve("fixtures").resolve(side);
-    }
-
-    public Path removedMarker() {
-        return root.resolve("removed");
+        return DataFile.SELF_SIGNED.in(root).resolve(side);
     }
 
     public Path adminSocket() {
@@ -288,7 +214,7 @@ public record DataFolder(Path root) {
 
     /** Returns whether the directory contains datastore files. */
     public boolean hasData() {
-        return Files.exists(root.resolve("identity")) || Files.exists(root.resolve("raft"));
+        return StorePresence.in(root).hasData();
     }
 
     /**
@@ -296,15 +222,7 @@ public record DataFolder(Path root) {
      * no data.
      */
     public Optional<String> clusterId() throws IOException {
-        Path identity = root.resolve("identity");
-        if (!Files.exists(identity)) {
-            return Optional.empty();
-        }
-        String key = "cluster-id ";
-        return Files.readAllLines(identity, StandardCharsets.ISO_8859_1).stream()
-                .filter(line -> line.startsWith(key))
-                .map(line -> line.substring(key.length()).strip())
-                .findFirst();
+        return IdentityFile.clusterId(root);
     }
 
     /**

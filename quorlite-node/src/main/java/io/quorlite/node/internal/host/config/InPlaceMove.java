@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.host.config;
 
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,29 +23,11 @@ import org.jspecify.annotations.Nullable;
  * line if there is none).
  */
 public final class InPlaceMove {
-    public static final String JOURNAL = ".moving";
+    public static final String JOURNAL = DataFile.MOVE_JOURNAL.fileName();
     private static final String OLD_OUT = "out";
     private static final String NODE_OUT = "node-out";
     private static final String DATA_OUT = "data-out";
     private static final String NEW_IN = "in";
-
-    /** Matches the names of the datastore's own files. */
-    private static final Pattern DATA_FILES = Pattern.compile("VERSION|identity.*|raft.*|db|staging|founding");
-
-    /**
-     * Matches the file names of a node's data and identity. It does not match the node's settings, etcd's files or the
-     * operator's files.
-     */
-    private static final Pattern NODE_FILES = Pattern.compile(
-            "VERSION|identity.*|raft.*|db|backups|staging|reserve|founding"
-                    + "|removed|peers|cluster-over|backup-settings|upgrade|copy-.*|etcd-command|etcd-takeover|etcd-before-takeover");
-
-    /**
-     * The names in a data directory that are never moved: {@code lost+found}, the lock file, the journal of the move,
-     * the staging directories of {@code join} and {@code restore}, and directories of old data.
-     */
-    private static final Pattern FIXED =
-            Pattern.compile("lost\\+found|lock|\\.moving(\\.new)?|\\.joining|\\.restoring|old-\\d{8}-\\d{6}(-\\d+)?");
 
     private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
     private static final int MOUNT_POINT_COLUMN = 4;
@@ -108,15 +90,24 @@ public final class InPlaceMove {
      * The caller holds the data directory's lock.
      */
     public static Path moveNodeAside(Path root) throws IOException {
-        Path aside = unused(root.resolve("old-"));
-        write(root, NODE_OUT, String.valueOf(aside.getFileName()), "");
+        return replaceNode(root, null);
+    }
+
+    /** Does the same as {@link #moveNodeAside}, and then adds the files of the subdirectory {@code staging} unless it is null. */
+    public static Path replaceNode(Path root, @Nullable Path staging) throws IOException {
+        Path aside = unused(DataFile.OLD_DATA.in(root));
+        write(
+                root,
+                NODE_OUT,
+                String.valueOf(aside.getFileName()),
+                staging == null ? "" : String.valueOf(staging.getFileName()));
         finish(root);
         return aside;
     }
 
     /** Replaces only the datastore's files with those in the subdirectory {@code staging}, and returns the subdirectory with the old files. The caller holds the data directory's lock. */
     public static Path replaceData(Path root, Path staging) throws IOException {
-        Path aside = unused(root.resolve("old-"));
+        Path aside = unused(DataFile.OLD_DATA.in(root));
         write(root, DATA_OUT, String.valueOf(aside.getFileName()), String.valueOf(staging.getFileName()));
         finish(root);
         return aside;
@@ -147,8 +138,8 @@ public final class InPlaceMove {
         List<String> journal = Files.readAllLines(root.resolve(JOURNAL));
         if (journal.size() != 3
                 || !List.of(OLD_OUT, NODE_OUT, DATA_OUT, NEW_IN).contains(journal.get(0))
-                || !FIXED.matcher(journal.get(1)).matches()
-                || !(journal.get(2).isEmpty() || FIXED.matcher(journal.get(2)).matches())) {
+                || !isFixed(journal.get(1))
+                || !(journal.get(2).isEmpty() || isFixed(journal.get(2)))) {
             throw new IOException("cannot finish moving the data in " + root + ", because the journal file " + JOURNAL
                     + " is corrupt; complete the move between its subdirectories by hand, then delete that file");
         }
@@ -159,8 +150,9 @@ public final class InPlaceMove {
                     root,
                     aside,
                     switch (journal.get(0)) {
-                        case NODE_OUT -> NODE_FILES.asMatchPredicate();
-                        case DATA_OUT -> DATA_FILES.asMatchPredicate();
+                        case NODE_OUT ->
+                            name -> hasScope(name, DataFile.Scope.STORE, DataFile.Scope.TRACE, DataFile.Scope.MEMBER);
+                        case DATA_OUT -> name -> hasScope(name, DataFile.Scope.STORE);
                         default -> name -> true;
                     });
             write(root, NEW_IN, journal.get(1), journal.get(2));
@@ -168,7 +160,7 @@ public final class InPlaceMove {
         Path staging = root.resolve(journal.get(2));
         if (!journal.get(2).isEmpty() && Files.exists(staging)) {
             moveEntries(staging, root, name -> true);
-            Files.deleteIfExists(staging.resolve("lock"));
+            Files.deleteIfExists(DataFile.LOCK.in(staging));
             Files.delete(staging);
         }
         DurableFile.delete(root.resolve(JOURNAL));
@@ -195,9 +187,18 @@ public final class InPlaceMove {
 
     private static List<Path> entries(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.filter(entry ->
-                            !FIXED.matcher(String.valueOf(entry.getFileName())).matches())
+            return entries.filter(entry -> !isFixed(String.valueOf(entry.getFileName())))
                     .toList();
         }
+    }
+
+    private static boolean isFixed(String name) {
+        return name.equals("lost+found") || (!name.contains("/") && hasScope(name, DataFile.Scope.FIXED));
+    }
+
+    private static boolean hasScope(String name, DataFile.Scope... scopes) {
+        return DataFile.named(name)
+                .filter(file -> List.of(scopes).contains(file.scope()))
+                .isPresent();
     }
 }

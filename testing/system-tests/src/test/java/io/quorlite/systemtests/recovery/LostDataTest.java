@@ -1,0 +1,47 @@
+package io.quorlite.systemtests.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.internal.support.FileTrees;
+import io.quorlite.systemtests.fixture.AgentCluster;
+import io.quorlite.systemtests.fixture.AgentNode;
+import io.quorlite.systemtests.fixture.EtcdClients;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Starts nodes whose directories have lost their data or have leftover markers, and follows the advice. */
+@Full
+@RealTime
+@SafetyVerdict
+class LostDataTest {
+    @Test
+    void singleNodeRefusesToStartEmptyAndARestoreSurvivesAFoundersMarker() throws Exception {
+        try (AgentCluster cluster = AgentCluster.of(1)) {
+            AgentNode node = cluster.node(1);
+            String backup = cluster.folder().resolve("backup.db").toString();
+            EtcdClients.put(node.channel(), "key", "value");
+            node.ok("backup", "create", "-f", backup);
+            node.kill();
+            for (String file : List.of("db", "raft", "identity")) {
+                FileTrees.delete(node.directory().resolve(file));
+            }
+
+            assertThat(node.exits(AgentNode.REFUSED, "start").all()).contains("has lost its data", "restore BACKUP");
+            node.ok("restore", backup, "--yes", "--no-start");
+            node.ok("recover", "inspect");
+
+            node.ok("reset", "--yes");
+            Files.createFile(Files.createDirectory(node.directory()).resolve("restoring"));
+            node.ok("restore", backup, "--yes", "--name", node.name(), "--advertise", node.address());
+            assertThat(node.ok("kv", "get", "key").out()).contains("value");
+
+            node.kill();
+            Files.createFile(node.directory().resolve("embedded"));
+            assertThat(node.exits(9, "run").all()).contains("runs inside an application");
+        }
+    }
+}
