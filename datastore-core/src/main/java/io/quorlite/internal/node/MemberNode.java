@@ -32,7 +32,6 @@ import io.quorlite.internal.kv.watch.WatchProgress;
 import io.quorlite.internal.kv.write.AutoCompaction;
 import io.quorlite.internal.kv.write.WritePath;
 import io.quorlite.internal.kvstore.table.StorePosition;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.membership.StoredVersion;
 import io.quorlite.internal.membership.VersionKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
@@ -40,10 +39,7 @@ import io.quorlite.internal.raft.RaftReplication;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.MemberSettings;
-import io.quorlite.internal.storage.disk.FullDisk;
 import io.quorlite.internal.storage.sqlite.DatabaseSize;
-import io.quorlite.internal.storage.sqlite.SqliteVersion;
-import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.LogQueue;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.watch.WatchHub;
@@ -72,7 +68,7 @@ public final class MemberNode implements AutoCloseable {
     private static final Duration DRAIN_MAX = Duration.ofSeconds(1);
 
     /** How long {@link #close} waits. If disk I/O takes longer, the directory stays locked until it finishes. */
-    private static final Duration CLOSE_MAX = Duration.ofSeconds(60);
+    static final Duration CLOSE_MAX = Duration.ofSeconds(60);
 
     private final DatastoreConfig config;
     private final NodeFailure failure;
@@ -109,27 +105,7 @@ public final class MemberNode implements AutoCloseable {
     /** Opens and starts all components. On failure, closes those that were already opened. */
     public static MemberNode open(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment)
             throws IOException {
-        SqliteVersion.requireSupported();
-        return CorruptStart.open(config, () -> openOnce(config, factory, environment));
-    }
-
-    private static MemberNode openOnce(
-            DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment) throws IOException {
-        OpenedParts opened = new OpenedParts();
-        try {
-            MemberNode node = new MemberNode(config, factory, environment, opened);
-            node.start();
-            return node;
-        } catch (StorageException e) {
-            opened.close(config.name(), e, CLOSE_MAX);
-            throw failed(config, new IOException("cannot open the database in " + config.directory(), e));
-        } catch (IOException e) {
-            opened.close(config.name(), e, CLOSE_MAX);
-            throw failed(config, e);
-        } catch (RuntimeException e) {
-            opened.close(config.name(), e, CLOSE_MAX);
-            throw e;
-        }
+        return new MemberStart(config, factory, environment).open();
     }
 
     /** Returns the settings that identify the configured member and its initial peers. */
@@ -146,13 +122,7 @@ public final class MemberNode implements AutoCloseable {
                         : new MemberSettings.Invitation(invitation.clusterId(), invitation.memberId()));
     }
 
-    private static IOException failed(DatastoreConfig config, IOException failure) {
-        LogQueue.flush();
-        return FullDisk.explain(config.directory(), failure) instanceof IOException named ? named : failure;
-    }
-
-    private MemberNode(
-            DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment, OpenedParts opened)
+    MemberNode(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment, OpenedParts opened)
             throws IOException {
         LongSupplier nanoClock = environment.nanoClock();
         long timeoutNanos = config.requestTimeout().toNanos();
@@ -184,8 +154,8 @@ public final class MemberNode implements AutoCloseable {
                 replication, logParts.retries(), logParts.barriers(), state::leases, state::auth, leaseKeeper);
         this.records = new SystemCalls(state::records, logParts.barriers(), proposer);
         boolean alone = identity.initialMembers().size() == 1;
-        StoredVersion storedVersion =
-                new StoredVersion(records, assumedVersion(directory.isFounding() && alone, state.isCorrupt()));
+        StoredVersion storedVersion = new StoredVersion(
+                records, MemberStart.assumedVersion(directory.isFounding() && alone, state.isCorrupt()));
         this.version = storedVersion.view();
         version.require();
         this.versionKeeper = new VersionKeeper(
@@ -299,7 +269,7 @@ public final class MemberNode implements AutoCloseable {
                 failure::stop); // stop without a repair: after a fatal replication error, no snapshot can be fetched
     }
 
-    private void start() throws IOException {
+    void start() throws IOException {
         failure.onFailure((reason, cause) -> {
             state.fail(); // must come first, to prevent further disk access
             sql.replicas().stop();
@@ -337,16 +307,6 @@ public final class MemberNode implements AutoCloseable {
                 MemberIdentity.hex(directory.identity().clusterId()),
                 logParts.applied().get(),
                 state.revision());
-    }
-
-    /** Returns the cluster version to assume until this member can read the version from the cluster metadata. */
-    private static Release assumedVersion(boolean foundsClusterAlone, boolean corrupt) {
-        if (foundsClusterAlone) {
-            return Release.THIS;
-        }
-        // A member starts with a corrupt database only if its data directory has format 2, which implies a cluster
-        // version of at least 0.2.
-        return corrupt ? Feature.SELF_REPAIR.since() : Release.FIRST;
     }
 
     private void resetIntegrity() {
@@ -584,14 +544,10 @@ public final class MemberNode implements AutoCloseable {
         }
     }
 
-    /** A shutdown step, which runs even if earlier steps failed. */
-    private interface Step {
-        void run() throws Exception;
-    }
-
-    private void step(List<Exception> failures, Step step) {
+    /** Runs a shutdown step, even if earlier steps have failed. */
+    private void step(List<Exception> failures, AutoCloseable step) {
         try {
-            step.run();
+            step.close();
         } catch (Exception e) {
             log.error("{} did not close cleanly", config.name(), e);
             failures.add(e);

@@ -4,7 +4,6 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.internal.node.HostSettings;
-import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -32,7 +31,6 @@ import io.quorlite.node.internal.data.backup.BackupSettings;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousBackup;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
-import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.Version;
 import io.quorlite.node.internal.observe.activity.ActivityLog;
 import io.quorlite.node.internal.observe.activity.Event;
@@ -40,18 +38,14 @@ import io.quorlite.node.internal.observe.activity.UsageSettings;
 import io.quorlite.node.internal.observe.tracing.TraceSettings;
 import io.quorlite.node.internal.observe.tracing.Traces;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A running node: the datastore, the etcd API server, the admin API and their background tasks. The admin API does not
@@ -59,7 +53,6 @@ import org.slf4j.Logger;
  * order, so that no request reaches a closed store.
  */
 public final class Node implements AutoCloseable {
-    private static final Logger LOG = Loggers.getLogger(Node.class);
 
     private final Datastore store;
     private final EtcdServer server;
@@ -68,7 +61,7 @@ public final class Node implements AutoCloseable {
     private final Routes routes;
     private final @Nullable JoinOperations joins;
     private final CompletableFuture<Void> clusterReplaced;
-    private final Deque<AutoCloseable> components;
+    private final NodeComponents components;
 
     private Node(
             Datastore store,
@@ -78,7 +71,7 @@ public final class Node implements AutoCloseable {
             Routes routes,
             @Nullable JoinOperations joins,
             CompletableFuture<Void> clusterReplaced,
-            Deque<AutoCloseable> components) {
+            NodeComponents components) {
         this.clusterReplaced = clusterReplaced;
         this.store = store;
         this.status = status;
@@ -97,9 +90,9 @@ public final class Node implements AutoCloseable {
             @Nullable FrontEnd frontEnd,
             Hosting hosting)
             throws IOException, InterruptedException {
-        Deque<AutoCloseable> components = new ArrayDeque<>();
+        NodeComponents components = new NodeComponents();
         try {
-            if (frontEnd != null && register(components, frontEnd).prepare(configuration)) {
+            if (frontEnd != null && components.add(frontEnd).prepare(configuration)) {
                 Configuration restored = reloader.get();
                 return start(
                         NodeSettings.ofFrontEnd(restored, settings.dataDirectory()),
@@ -111,7 +104,7 @@ public final class Node implements AutoCloseable {
             }
             return start(settings, configuration, reloader, frontEnd, hosting, components);
         } catch (IOException | InterruptedException | RuntimeException e) {
-            closeAll(components);
+            components.close();
             throw e;
         }
     }
@@ -122,7 +115,7 @@ public final class Node implements AutoCloseable {
             Supplier<Configuration> reloader,
             @Nullable FrontEnd frontEnd,
             Hosting hosting,
-            Deque<AutoCloseable> components)
+            NodeComponents components)
             throws IOException, InterruptedException {
         DataFolder folder = new DataFolder(settings.dataDirectory());
         Security security = settings.secured() ? Security.open(settings, folder) : null;
@@ -130,57 +123,49 @@ public final class Node implements AutoCloseable {
             security.requireCurrentCluster();
         }
 
-        Datastore store = register(
-                components,
+        Datastore store = components.add(
                 frontEnd == null
                         ? Datastore.open(datastore(settings, folder, security, hosting), HostSettings.DEFAULT)
                         : frontEnd.openStore(settings.datastore()));
         StatusSource.publishStarting(store.membership());
 
         UpgradeCleanup.deleteOnFinalize(store, folder);
-        register(components, RunFiles.create(folder));
+        components.add(RunFiles.create(folder));
         hosting.opened(store);
         if (security != null) {
-            register(components, security).begin(store);
+            components.add(security).begin(store);
         }
-        ClusterSettings shared = register(components, ClusterSettings.start(store, folder, configuration));
+        ClusterSettings shared = components.add(ClusterSettings.start(store, folder, configuration));
         // Register the continuous backup before the client ports, so that it stops after they close and uploads the
         // last writes.
-        ContinuousBackup continuous = register(
-                components,
-                ContinuousBackup.start(
-                        store, settings.name(), folder, shared, () -> Security.exportCa(security, store)));
+        ContinuousBackup continuous = components.add(ContinuousBackup.start(
+                store, settings.name(), folder, shared, () -> Security.exportCa(security, store)));
         LocalNode local = local(settings, store, security, frontEnd, hosting);
-        StatusSource status =
-                register(components, new StatusSource(local, frontEnd == null ? null : frontEnd::statusOf));
+        StatusSource status = components.add(new StatusSource(local, frontEnd == null ? null : frontEnd::statusOf));
         DefragRoute defragmentation = new DefragRoute(local, frontEnd);
         if (frontEnd != null) {
             frontEnd.serveStatus(status::local);
             status.reportWarnings(frontEnd::warnings);
             frontEnd.serveDefragmentation(defragmentation::defragmentLocally);
         }
-        EtcdServer server = register(components, ClientPorts.start(local, settings, folder, security, frontEnd));
+        EtcdServer server = components.add(ClientPorts.start(local, settings, folder, security, frontEnd));
         status.serving(server.reachedLimits());
         UsageSettings.of(configuration).applyTo(server.usage());
         Admissions admissions = security == null ? null : security.admissions(store);
         TraceSettings.of(configuration)
                 .ifPresent(tracing -> server.calls()
-                        .listener(register(
-                                components,
-                                Traces.start(
-                                        tracing.endpoint(), tracing.samplesPerMillion(), resourceAttributes(local)))));
+                        .listener(components.add(Traces.start(
+                                tracing.endpoint(), tracing.samplesPerMillion(), resourceAttributes(local)))));
         AdminRoutes.Secured secured = security == null || admissions == null
                 ? null
                 : new AdminRoutes.Secured(
-                        admissions, security.certificates(), register(components, security.rotation(store)));
-        BackupScheduler backupScheduler = register(
-                components,
-                BackupScheduler.start(
-                        store,
-                        settings.name(),
-                        folder.staging(),
-                        () -> BackupSettings.of(shared.ofScheduledBackups(), settings.dataDirectory()),
-                        () -> Security.exportCa(security, store)));
+                        admissions, security.certificates(), components.add(security.rotation(store)));
+        BackupScheduler backupScheduler = components.add(BackupScheduler.start(
+                store,
+                settings.name(),
+                folder.staging(),
+                () -> BackupSettings.of(shared.ofScheduledBackups(), settings.dataDirectory()),
+                () -> Security.exportCa(security, store)));
 
         shared.listen(effective -> {
             store.historyRetention(RetentionSettings.of(effective));
@@ -188,12 +173,12 @@ public final class Node implements AutoCloseable {
         });
         NodeRecord known =
                 security == null ? null : new NodeRecord(settings.name(), settings.adminAdvertise(), Version.current());
-        Registration registration = register(components, new Registration(store, known, configuration));
+        Registration registration = components.add(new Registration(store, known, configuration));
         RunningConfiguration running = new RunningConfiguration(
-                configuration, reloader, liveSettings(store, server, security, shared, registration, hosting));
+                configuration, reloader, new LiveSettings(store, server, security, shared, registration, hosting));
         BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), backupScheduler::settings);
-        ActivityLog activity = register(
-                components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
+        ActivityLog activity = components.add(
+                ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         status.reportFsyncs(activity::fsyncs);
         activity.repeat(server.usage().counters()::tick);
         activity.repeat(() -> status.space().newWarning().ifPresent(text -> activity.record(Event.Kind.TROUBLE, text)));
@@ -213,11 +198,11 @@ public final class Node implements AutoCloseable {
                         Event.Kind.BACKUP, "all data was restored from a backup; revisions continue from " + revision));
         StatusPage.add(routes, activity);
         TopRoute.add(routes, local, server.usage(), status.space());
-        AdminServer admin = register(components, new AdminServer(routes));
+        AdminServer admin = components.add(new AdminServer(routes));
         CompletableFuture<Void> replaced = new CompletableFuture<>();
         if (security != null && admissions != null) {
-            replaced = register(components, security.watchOldCluster(store)).replaced();
-            JoinReconciler joining = register(components, security.joinReconciler(store, admissions));
+            replaced = components.add(security.watchOldCluster(store)).replaced();
+            JoinReconciler joining = components.add(security.joinReconciler(store, admissions));
             joining.start();
             admin.listen(settings.listenAdmin(), security.certificates().tls(), security::caller);
         }
@@ -241,43 +226,6 @@ public final class Node implements AutoCloseable {
                 "service.namespace", NodeRecord.hex(node.store().status().clusterId()),
                 "service.instance.id", node.name(),
                 "service.version", node.version());
-    }
-
-    /** Returns the action that applies a {@linkplain SettingKey.Change#LIVE live} setting to the running node. */
-    private static BiConsumer<SettingKey, Configuration> liveSettings(
-            Datastore store,
-            EtcdServer server,
-            @Nullable Security security,
-            ClusterSettings shared,
-            Registration registration,
-            Hosting hosting) {
-        return (key, settings) -> {
-            switch (key) {
-                case LOG_LEVEL, LOG_FORMAT -> hosting.logSettingsChanged(settings);
-                case ROLE, FAILURE_DOMAIN -> registration.settings(settings);
-                case QUOTA -> store.quotaBytes(settings.size(key));
-                case SQL_QUOTA -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings));
-                case USAGE_COUNTERS, SLOW_REQUEST_THRESHOLD ->
-                    UsageSettings.of(settings).applyTo(server.usage());
-
-                case TLS_SAN -> {
-                    if (security != null) {
-                        security.extraNames(ExtraNames.of(settings));
-                    }
-                }
-                default -> {
-                    if (!key.path().matches("(backup|compaction)\\..*")) {
-                        throw new IllegalStateException("the live setting " + key.path() + " has no action");
-                    }
-                }
-            }
-            shared.reloaded(settings);
-        };
-    }
-
-    private static <T extends AutoCloseable> T register(Deque<AutoCloseable> components, T part) {
-        components.push(part);
-        return part;
     }
 
     private static DatastoreConfig datastore(
@@ -350,7 +298,7 @@ public final class Node implements AutoCloseable {
 
     /** Adds a component of the host, which is stopped before the node's own. Call it on the thread that has started the node. */
     public <T extends AutoCloseable> T attach(T component) {
-        return register(components, component);
+        return components.add(component);
     }
 
     public Routes routes() {
@@ -377,16 +325,6 @@ public final class Node implements AutoCloseable {
 
     @Override
     public void close() {
-        closeAll(components);
-    }
-
-    private static void closeAll(Deque<AutoCloseable> components) {
-        while (!components.isEmpty()) {
-            try {
-                components.pop().close();
-            } catch (Exception e) {
-                LOG.error("a node component failed to shut down cleanly", e);
-            }
-        }
+        components.close();
     }
 }

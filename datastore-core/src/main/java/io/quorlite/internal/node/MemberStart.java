@@ -1,0 +1,97 @@
+package io.quorlite.internal.node;
+
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.membership.Feature;
+import io.quorlite.internal.salvage.Salvage;
+import io.quorlite.internal.storage.directory.RaftRepair;
+import io.quorlite.internal.storage.disk.FullDisk;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.SqliteVersion;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.LogQueue;
+import io.quorlite.internal.support.Loggers;
+import io.quorlite.internal.support.Suggestion;
+import io.quorlite.members.Release;
+import io.quorlite.replication.CorruptLogException;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/** The attempts to open a member, and the responses to their failure. */
+record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment) {
+    private static final Logger log = Loggers.getLogger(MemberStart.class);
+
+    /** Opens a member, and does so once more if its Raft files could be repaired. */
+    MemberNode open() throws IOException {
+        SqliteVersion.requireSupported();
+        try {
+            return openOnce();
+        } catch (IOException e) {
+            if (e instanceof CorruptLogException corrupt && repair(corrupt)) {
+                return openOnce();
+            }
+            addRemedy(e);
+            throw e;
+        }
+    }
+
+    /** Returns whether the Raft files were rebuilt without a loss, so that the member can open. */
+    private boolean repair(CorruptLogException corrupt) {
+        try {
+            return RaftRepair.run(config.directory(), corrupt);
+        } catch (IOException | StorageException e) {
+            log.warn("cannot repair the Raft files in {}: {}", config.directory(), e.toString());
+            return false;
+        }
+    }
+
+    /** Adds the next step to the stack trace of a corrupt member's error, for an embedding application. */
+    private void addRemedy(IOException failure) {
+        if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException)) {
+            try {
+                failure.addSuppressed(new IOException(
+                        new Salvage(config.directory()).position().members().size() == 1
+                                ? "this is the only member; run: node-agent recover salvage"
+                                        + Suggestion.dataDir(config.directory())
+                                : "remove this member from its cluster, and add it again with an empty directory"));
+            } catch (IOException unreadable) {
+                failure.addSuppressed(unreadable);
+            }
+        }
+    }
+
+    private MemberNode openOnce() throws IOException {
+        OpenedParts opened = new OpenedParts();
+        try {
+            MemberNode node = new MemberNode(config, factory, environment, opened);
+            node.start();
+            return node;
+        } catch (StorageException e) {
+            opened.close(config.name(), e, MemberNode.CLOSE_MAX);
+            throw failed(new IOException("cannot open the database in " + config.directory(), e));
+        } catch (IOException e) {
+            opened.close(config.name(), e, MemberNode.CLOSE_MAX);
+            throw failed(e);
+        } catch (RuntimeException e) {
+            opened.close(config.name(), e, MemberNode.CLOSE_MAX);
+            throw e;
+        }
+    }
+
+    private IOException failed(IOException failure) {
+        LogQueue.flush();
+        return FullDisk.explain(config.directory(), failure) instanceof IOException named ? named : failure;
+    }
+
+    /** Returns the cluster version to assume until this member can read the version from the cluster metadata. */
+    static Release assumedVersion(boolean foundsClusterAlone, boolean corrupt) {
+        if (foundsClusterAlone) {
+            return Release.THIS;
+        }
+        // A member starts with a corrupt database only if its data directory has format 2, which implies a cluster
+        // version of at least 0.2.
+        return corrupt ? Feature.SELF_REPAIR.since() : Release.FIRST;
+    }
+}
