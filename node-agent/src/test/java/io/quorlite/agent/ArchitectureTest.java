@@ -111,6 +111,14 @@ class ArchitectureTest {
                                             "java.lang.(System|Runtime).(exit|halt|gc|addShutdownHook).*|sun.misc.Signal.*|org.slf4j.LoggerFactory.*")));
 
     @ArchTest
+    static final ArchRule theStartPlannerIsPureAndHasNoExitCodes = noClasses()
+            .that()
+            .haveNameMatching(".*\\.(StartPlanner|DirectoryState)(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("java\\.(io|nio|net|time)\\..*|.*\\.(DataFolder|DataFile|ExitCode)");
+
+    @ArchTest
     static final ArchRule commandsDoNotLog = noClasses()
             .that()
             .resideInAPackage("io.quorlite.agent.cli..")

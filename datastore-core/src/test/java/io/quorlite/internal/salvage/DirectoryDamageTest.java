@@ -6,6 +6,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.storage.directory.RestoreRevision;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -87,6 +88,7 @@ class DirectoryDamageTest {
     @Test
     void everyKindOfFileIsCovered() throws IOException {
         assertThat(FileDamage.kinds(samples.get(0).killed).keySet())
+                .allMatch(kind -> DataFile.named(kind.replaceFirst("/.*", "")).isPresent(), "declared in DataFile")
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(DERIVED.stream(), DATA.stream()).toList());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.etcd.reference.RealEtcd;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.testing.FileDamage;
 import io.quorlite.testing.Full;
@@ -33,8 +34,7 @@ class EtcdFileDamageTest {
             member.start("--peer-auto-tls").awaitReady();
             member.etcdctl("put key value");
             assertThat(FileDamage.kinds(member.directory).keySet())
-                    .filteredOn(kind ->
-                            !kind.matches("(raft|db|run)/.*|VERSION|identity|lock|reserve|founding|backup-settings"))
+                    .filteredOn(kind -> !isOfEveryNode(kind))
                     .containsExactlyInAnyOrderElementsOf(OWN);
             SplittableRandom random = new SplittableRandom(Seeds.first());
             for (FileDamage damage : FileDamage.values()) {
@@ -56,5 +56,13 @@ class EtcdFileDamageTest {
             member.start("--peer-auto-tls").awaitReady();
             assertThat(member.etcdctl("get key")).contains("value");
         }
+    }
+
+    private static boolean isOfEveryNode(String kind) {
+        DataFile file = DataFile.named(kind.replaceFirst("/.*", ""))
+                .orElseThrow(() -> new AssertionError(kind + " is not declared"));
+        return file.scope() == DataFile.Scope.STORE
+                || List.of(DataFile.RUN, DataFile.LOCK, DataFile.RESERVE, DataFile.CLUSTER_SETTINGS)
+                        .contains(file);
     }
 }

@@ -6,6 +6,7 @@ import io.quorlite.agent.cli.InProcessCommand;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.EtcdClients;
@@ -93,6 +94,8 @@ class NodeDamageTest {
                 return Files.exists(node.directory().resolve("raft/snapshot"));
             });
             assertThat(FileDamage.kinds(node.directory()).keySet())
+                    .allMatch(
+                            kind -> DataFile.named(kind.replaceFirst("/.*", "")).isPresent(), "declared in DataFile")
                     .containsAll(READ)
                     .isSubsetOf(
                             Stream.concat(READ.stream(), DISPENSABLE.stream()).toList());
