@@ -239,6 +239,8 @@ public final class GrpcServer {
                 .bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())
                 .directExecutor()
+                // An HTTP/1.1 connection never completes gRPC's handshake, so the negotiator has this timeout.
+                .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                 .permitKeepAliveTime(keepAlive.clientIntervalMin().toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(false)
                 .keepAliveTime(

@@ -12,6 +12,10 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
@@ -149,6 +153,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
 
         private void addTls(ChannelHandlerContext ctx, ConnectionSecurity settings) {
             tls = settings.newHandler(ctx.alloc(), listener.protocols().contains(Protocol.GRPC));
+            tls.setHandshakeTimeoutMillis(0); // Netty's ten seconds would reject a burst; this handler has a timeout
             ctx.pipeline().addBefore(ctx.name(), null, tls);
         }
 
@@ -188,7 +193,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
         }
 
         private void addHttp(ChannelHandlerContext ctx) {
-            http.addAfter(ctx);
+            http.addAfter(ctx, listener.servesOnlyProbes() || listener.servesOnlySql());
             if (tls == null && !listener.allowedHosts().isEmpty()) {
                 String codec = ctx.pipeline().context(HttpServerCodec.class).name();
                 ctx.pipeline().addAfter(codec, null, new HostFilter(listener.allowedHosts()));
@@ -213,6 +218,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
                     .addAfter(ctx.name(), null, grpc.newHandler(grpcHandler))
                     .addAfter(ctx.name(), null, new MetadataMemoryHandler(connection, http.responseMemory()))
                     .addAfter(ctx.name(), null, new ResponseProgressHandler(connection));
+            awaitSettings(ctx.pipeline().context(ResponseProgressHandler.class));
             if (negotiation == null) {
                 throw new IllegalStateException("received data before gRPC started protocol negotiation");
             }
@@ -222,6 +228,20 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
                             .set(ClientConnection.KEY, connection)
                             .set(CallOrigin.KEY, CallOrigin.of(ctx.channel(), tls))
                             .build()));
+        }
+
+        /** Closes the connection unless the client completes the HTTP/2 preface within the request timeout. */
+        private void awaitSettings(ChannelHandlerContext beforeGrpc) {
+            ConnectionTimeout preface = new ConnectionTimeout(HttpBodyAggregator.REQUEST_TIMEOUT);
+            preface.start(beforeGrpc);
+            Http2ConnectionDecoder decoder = grpcHandler.decoder();
+            decoder.frameListener(new Http2FrameListenerDecorator(decoder.frameListener()) {
+                @Override
+                public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) throws Http2Exception {
+                    preface.cancel();
+                    super.onSettingsRead(ctx, settings);
+                }
+            });
         }
 
         @Override

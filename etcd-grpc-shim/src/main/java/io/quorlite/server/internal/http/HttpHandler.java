@@ -57,7 +57,12 @@ final class HttpHandler extends ChannelDuplexHandler {
      */
     private static final int SMALL_BYTES = 16 << 10;
 
+    /** The time between requests after which a connection is idle. Common HTTP clients close their side sooner. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(3);
+
     private final HttpServerContext shared;
+    private final boolean closesIdle;
+    private final ConnectionTimeout idle = new ConnectionTimeout(IDLE_TIMEOUT);
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>(1);
     private boolean serving;
     /** Whether the server is stopping, so that the connection closes after the current request. */
@@ -67,12 +72,14 @@ final class HttpHandler extends ChannelDuplexHandler {
     private @Nullable HttpCall call;
     private @Nullable ClientConnection connection;
 
-    HttpHandler(HttpServerContext shared) {
+    HttpHandler(HttpServerContext shared, boolean closesIdle) {
         this.shared = shared;
+        this.closesIdle = closesIdle;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object request) {
+        idle.cancel();
         waiting.add((FullHttpRequest) request);
         if (serving) {
             ctx.channel().config().setAutoRead(false);
@@ -85,6 +92,9 @@ final class HttpHandler extends ChannelDuplexHandler {
         FullHttpRequest request = waiting.poll();
         serving = request != null;
         if (request == null) {
+            if (closesIdle) {
+                idle.start(ctx);
+            }
             ctx.channel().config().setAutoRead(true);
             return;
         }

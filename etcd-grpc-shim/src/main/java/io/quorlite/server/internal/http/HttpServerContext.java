@@ -40,16 +40,20 @@ public record HttpServerContext(
         return BODY_FACTOR * messageBytesMax;
     }
 
-    /** Adds the HTTP/1.1 handlers to the pipeline after {@code ctx}. */
-    public void addAfter(ChannelHandlerContext ctx) {
+    /**
+     * Adds the HTTP/1.1 handlers to the pipeline after {@code ctx}.
+     *
+     * @param closesIdle whether to close the connection if it is idle between requests, because anyone can occupy the listener's connections
+     */
+    public void addAfter(ChannelHandlerContext ctx, boolean closesIdle) {
         ctx.pipeline()
-                .addAfter(ctx.name(), null, new HttpHandler(this))
+                .addAfter(ctx.name(), null, new HttpHandler(this, closesIdle))
                 .addAfter(ctx.name(), null, new HttpBodyAggregator(responseMemory, bodyBytesMax()))
                 .addAfter(ctx.name(), null, new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES));
     }
 
     /** Adds the HTTP handlers to the pipeline of a stream that {@link Http2Router} has opened. */
     public void addToStream(ChannelPipeline stream) {
-        stream.addLast(new HttpBodyAggregator(responseMemory, bodyBytesMax()), new HttpHandler(this));
+        stream.addLast(new HttpBodyAggregator(responseMemory, bodyBytesMax()), new HttpHandler(this, false));
     }
 }

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -197,5 +198,14 @@ class GrpcServerTest {
         assertThatThrownBy(() -> start(sql, new Family("sql")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("two service families register the HTTP path /sql");
+    }
+
+    /** HTTP/1.1 connections never complete gRPC's handshake. {@code LongConnectionsIT} waits out the real two minutes. */
+    @Test
+    void disablesTheHandshakeTimeoutOfGrpc() {
+        assertThat(server)
+                .extracting("servers", InstanceOfAssertFactories.LIST)
+                .extracting("handshakeTimeoutMillis")
+                .containsExactly(Long.MAX_VALUE);
     }
 }
