@@ -3,6 +3,7 @@ package io.quorlite.internal.concurrent;
 import io.quorlite.internal.support.DaemonThreads;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -12,26 +13,42 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an application's callbacks in order on one thread. If that thread blocks or falls behind, overdue callbacks get threads of their own. Thread-safe; {@link #execute} does not block.
+ * Runs an application's callbacks in order on one thread. If a callback blocks, a new thread takes over the queue; a backlog alone never adds a thread. Thread-safe; {@link #execute} does not block.
  *
  * <p>The queue holds at most one task for each call that the application has in flight, and for each of its watch streams.
  */
 final class CallbackQueue implements Executor {
-    private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** The time that a task waits for blocked callbacks before it may overtake them. */
+    private static final long OVERDUE_MILLIS = 100;
+
+    /** The time after which a callback that computes counts as blocked, because it may be spinning until a later callback has run. */
+    private static final long SPIN_MILLIS = 5_000;
+
     private static final long CHECK_MILLIS = 10;
-    private static final int THREADS_PER_CHECK = 16;
+    private static final long OVERDUE_CHECK_MILLIS = 1;
     private static final int THREADS_MAX = 1_024;
     private static final long IDLE_SECONDS = 10;
+    private static final List<String> COMPUTING_PACKAGES = List.of("java.lang.", "java.util.", "jdk.internal.");
 
-    private record Waiting(Runnable task, long sinceNanos) {}
+    /** A queued task, with the value that {@link #blockedMillis} had when the task was queued. */
+    private record Waiting(Runnable task, long sinceMillis) {}
+
+    /** A thread that takes tasks from the queue. */
+    private static final class Taker {
+        volatile @Nullable Thread thread; // null until the thread has started
+        long taskMillis; // how long the checks have seen the current task; -1 until the first check sees that task
+    }
 
     private final String threadPrefix;
     private final ThreadPoolExecutor threads;
     private final ScheduledThreadPoolExecutor watchdog;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-    /** Identifies the one thread that takes tasks from the queue. A replaced thread ends after its current task. */
-    private @Nullable Object taker;
+    /** The one thread that takes tasks from the queue. A replaced thread ends after its current task. */
+    private @Nullable Taker taker;
+
+    /** A clock that runs only while the taker is blocked. The checks advance it, so a pause of the JVM does not count. */
+    private long blockedMillis;
 
     private boolean checking;
     private int unfinished;
@@ -54,7 +71,7 @@ final class CallbackQueue implements Executor {
     @Override
     public synchronized void execute(Runnable task) {
         unfinished++;
-        waiting.add(new Waiting(task, System.nanoTime()));
+        waiting.add(new Waiting(task, blockedMillis));
         if (taker == null) {
             startTaker();
         }
@@ -63,9 +80,10 @@ final class CallbackQueue implements Executor {
 
     private void startTaker() {
         Runnable first = waiting.getFirst().task();
-        Object next = new Object();
+        Taker next = new Taker();
         try {
             threads.execute(() -> {
+                next.thread = Thread.currentThread();
                 for (Runnable task = first; task != null; task = take(next)) {
                     task.run();
                     var unused = Thread.interrupted(); // one callback's interrupt must not reach the next callback
@@ -78,7 +96,8 @@ final class CallbackQueue implements Executor {
         taker = next;
     }
 
-    private synchronized @Nullable Runnable take(Object self) {
+    private synchronized @Nullable Runnable take(Taker self) {
+        self.taskMillis = -1;
         unfinished--;
         notifyAll();
         if (taker == self && waiting.isEmpty()) {
@@ -90,20 +109,48 @@ final class CallbackQueue implements Executor {
     private void scheduleCheck() {
         if (!checking && !waiting.isEmpty()) {
             checking = true;
-            var unused = watchdog.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            long millis = isOverdue() ? OVERDUE_CHECK_MILLIS : CHECK_MILLIS;
+            var unused = watchdog.schedule(() -> check(millis), millis, TimeUnit.MILLISECONDS);
         }
     }
 
-    private synchronized void check() {
+    private boolean isOverdue() {
+        return blockedMillis - waiting.getFirst().sinceMillis() >= OVERDUE_MILLIS;
+    }
+
+    private synchronized void check(long elapsedMillis) {
         checking = false;
-        for (int i = 0;
-                i < THREADS_PER_CHECK
-                        && !waiting.isEmpty()
-                        && System.nanoTime() - waiting.getFirst().sinceNanos() > OVERDUE_NANOS;
-                i++) {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        if (taker == null) {
             startTaker();
+        } else if (taker.taskMillis < 0) {
+            taker.taskMillis = 0;
+        } else {
+            taker.taskMillis += elapsedMillis;
+            if (taker.taskMillis >= SPIN_MILLIS || isBlocked(taker.thread)) {
+                blockedMillis += elapsedMillis;
+                if (isOverdue()) {
+                    startTaker();
+                }
+            }
         }
         scheduleCheck();
+    }
+
+    /** Returns whether a thread waits. A thread that waits for I/O is runnable, but in a native method outside the JDK's packages for computation. */
+    private static boolean isBlocked(@Nullable Thread thread) {
+        if (thread == null) {
+            return false;
+        }
+        if (thread.getState() != Thread.State.RUNNABLE) {
+            return true;
+        }
+        StackTraceElement[] stack = thread.getStackTrace();
+        return stack.length > 0
+                && stack[0].isNativeMethod()
+                && COMPUTING_PACKAGES.stream().noneMatch(stack[0].getClassName()::startsWith);
     }
 
     /** Waits up to a second until the queued tasks have finished, and lets idle threads exit. Later tasks still run. */
