@@ -173,11 +173,13 @@ final class Security implements AutoCloseable {
 
     /** Returns the etcd port's certificate check. Call it after {@link #begin}. */
     CertificateCheck etcdCheck() {
-        return Objects.requireNonNull(inherited).etcd(certificates.etcdCheck());
+        return certificates.rejectingDroppedCas(
+                Objects.requireNonNull(inherited).etcd(certificates.etcdCheck()));
     }
 
     private CertificateCheck adminCheck() {
-        return Objects.requireNonNull(inherited).admin(certificates.adminCheck());
+        return certificates.rejectingDroppedCas(
+                Objects.requireNonNull(inherited).admin(certificates.adminCheck()));
     }
 
     /**

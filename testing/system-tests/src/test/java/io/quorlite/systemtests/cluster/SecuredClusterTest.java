@@ -237,7 +237,7 @@ class SecuredClusterTest {
                     .matches(Outcome::letIn);
         }
 
-        cluster.node(1).ok("certs", "rotate-ca", "--keep-old", "0s");
+        cluster.node(1).ok("certs", "rotate-ca", "--keep-old", "1s");
 
         awaitRotated();
         String now = signing();
@@ -253,6 +253,19 @@ class SecuredClusterTest {
             assertRefused(port, "of the old CA", probe.connect(port, Objects.requireNonNull(old.get(port)), member()));
         }
         assertClientsUndisturbed();
+
+        writes.close();
+        cluster.node(1).ok("certs", "rotate-ca", "--keep-old", "0s");
+
+        awaitRotated();
+        for (int i = 0; i < watches.size(); i++) {
+            try (OpenWatch untrusted = watches.get(i)) {
+                Waiting.until("the watch of an untrusted certificate to end", LIMIT, () -> untrusted.ended() != null);
+            }
+            watches.set(i, new OpenWatch(cluster.node(i + 1)));
+        }
+        writes = SteadyWrites.beginInBackground(cluster.nodes(1, 2, 3));
+        writes.awaitMore(50); // outlasts the reconnection of the peers
     }
 
     @Test

@@ -7,17 +7,23 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.quorlite.server.internal.flow.ConnectionTimeout;
 import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Closes a connection whose next request does not arrive completely within the timeout, even if bytes keep arriving.
- * For a file upload, the timeout applies to each chunk. This handler sits between the request aggregator and the
+ * For a file upload, the timeout applies to each chunk. Also closes a connection whose certificate is no longer accepted.
+ * This handler sits between the request aggregator and the
  * request handler.
  */
 final class RequestTimeoutHandler extends ChannelDuplexHandler {
+    private static final long RECHECK_SECONDS = 3;
+
     private final Limits limits;
     private final @Nullable UnauthenticatedConnections unauthenticated;
     private boolean authenticated; // whether the client has authenticated
+    private boolean executing; // whether a request awaits the start of its response
     private ConnectionTimeout timeout; // runs only while a request is awaited
 
     /**
@@ -66,13 +72,25 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
             timeout.cancel();
             timeout = new ConnectionTimeout(limits.authenticated());
             timeout.start(ctx);
+            Future<?> recheck = ctx.executor()
+                    .scheduleWithFixedDelay(
+                            () -> closeIfRejected(ctx), RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
+            var unused = ctx.channel().closeFuture().addListener(closed -> recheck.cancel(false));
         }
         ctx.fireUserEventTriggered(event);
+    }
+
+    /** Closes even a download, but waits for the outcome of a request, which may have revoked its own certificate. */
+    private void closeIfRejected(ChannelHandlerContext ctx) {
+        if (!executing && RequestHandler.caller(ctx.channel()).kind() == AdminCaller.Kind.ANONYMOUS) {
+            var unused = ctx.close();
+        }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (message instanceof FullHttpRequest) {
+            executing = true;
             timeout.cancel();
             if (unauthenticated != null && !authenticated) {
                 unauthenticated.markBusy(ctx.channel());
@@ -83,6 +101,7 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        executing = false;
         var unused = ctx.write(message, promise);
         if (ctx.channel().isActive()) {
             if (unauthenticated != null && !authenticated) {

@@ -48,6 +48,7 @@ public final class NodeSecurity implements AutoCloseable {
     private final PkiDirectory directory;
     private final InstantSource clock;
     private final ReloadingIdentity identity;
+    private final DroppedCas droppedCas;
     private final DenyList denyList = new DenyList();
     private final MemberCertificates members = new MemberCertificates();
     private volatile long clusterId;
@@ -57,6 +58,7 @@ public final class NodeSecurity implements AutoCloseable {
         this.directory = directory;
         this.clock = clock;
         this.identity = new ReloadingIdentity(clock);
+        this.droppedCas = new DroppedCas(identity);
     }
 
     /** Loads the node's certificate and trusted CAs from the directory, which may still be empty. */
@@ -91,7 +93,13 @@ public final class NodeSecurity implements AutoCloseable {
 
     public DatastoreConfig.PeerSecurity peerSecurity() {
         return new DatastoreConfig.PeerSecurity(
-                identity.peerTls(), new PeerIdentityCheck(() -> clusterId, denyList, members, clock));
+                identity.peerTls(),
+                rejectingDroppedCas(new PeerIdentityCheck(() -> clusterId, denyList, members, clock)));
+    }
+
+    /** Extends a port's check, so that a CA rotation without a grace period also closes open connections. */
+    public CertificateCheck rejectingDroppedCas(CertificateCheck check) {
+        return droppedCas.before(check);
     }
 
     public CertificateCheck etcdCheck() {
@@ -247,6 +255,7 @@ public final class NodeSecurity implements AutoCloseable {
     public void attach(SystemRecords records, RenewalSettings settings) {
         denyList.follow(records);
         members.follow(records);
+        droppedCas.follow(records);
         Renewal started = new Renewal(directory, identity, records, denyList, settings, clock);
         renewal = started;
         started.start();

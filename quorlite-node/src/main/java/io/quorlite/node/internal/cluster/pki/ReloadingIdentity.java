@@ -3,8 +3,11 @@ package io.quorlite.node.internal.cluster.pki;
 import io.quorlite.tls.TlsIdentity;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A node's TLS credentials and trusted CAs, both replaceable at any time. Established connections are unaffected; the
@@ -16,6 +19,7 @@ public final class ReloadingIdentity {
     private final ReloadingTrust peerTrust;
     private final TlsIdentity tls;
     private final TlsIdentity peerTls;
+    private final Set<X509Certificate> everTrusted = ConcurrentHashMap.newKeySet();
 
     public ReloadingIdentity(InstantSource clock) {
         this.trust = new ReloadingTrust(clock, true);
@@ -44,6 +48,7 @@ public final class ReloadingIdentity {
     public void setTrustedCas(List<X509Certificate> trustedCas) {
         trust.setTrustedCas(trustedCas);
         peerTrust.setTrustedCas(trustedCas);
+        everTrusted.addAll(trustedCas);
     }
 
     public Optional<Credentials> credentials() {
@@ -52,5 +57,10 @@ public final class ReloadingIdentity {
 
     public List<X509Certificate> trustedCas() {
         return trust.trustedCas();
+    }
+
+    /** Returns every CA that may have verified an open connection. */
+    Set<X509Certificate> everTrustedCas() {
+        return Collections.unmodifiableSet(everTrusted);
     }
 }

@@ -16,6 +16,7 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.tls.TlsIdentity;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -218,5 +220,28 @@ final class AdminServerTest {
         send(socket, text);
         socket.setSoTimeout(Math.toIntExact(LONG.toMillis()));
         return new String(socket.getInputStream().readNBytes(15), StandardCharsets.US_ASCII);
+    }
+
+    /** A node that leaves its cluster revokes the certificate with which it awaits the response. */
+    @Test
+    @Full
+    void closesConnectionsOfARejectedCertificateAfterTheirResponses() throws Exception {
+        AtomicReference<AdminCaller.Kind> kind = new AtomicReference<>(AdminCaller.Kind.ADMIN);
+        port = new PeerAddress("127.0.0.1", FreePorts.drawOne());
+        server.listen(
+                port,
+                pki.identity(pki.node(1)).tls(),
+                (certificate, address) -> new AdminCaller(kind.get(), "admin", address));
+        SSLSocket waiting = connect(pki.context(admin));
+        send(waiting, "GET /slow HTTP/1.1\r\nHost: x\r\n\r\n");
+        SSLSocket idle = connect(pki.context(admin));
+        assertThat(exchange(idle, "GET /v1/node HTTP/1.1\r\nHost: x\r\n\r\n")).contains("200");
+
+        kind.set(AdminCaller.Kind.ANONYMOUS);
+
+        idle.setSoTimeout(15_000);
+        idle.getInputStream().transferTo(OutputStream.nullOutputStream()); // times out unless the server closes
+        quorum.countDown();
+        assertThat(exchange(waiting, "")).contains("200");
     }
 }

@@ -9,6 +9,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemTxn;
+import io.quorlite.tls.CertificateCheck;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.CertificateException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,6 +152,43 @@ class CaRotationTest {
                 .as("those of the old one have ended with it")
                 .hasSize(9)
                 .allSatisfy(one -> assertThat(one.issuer()).isEqualTo(next.toString()));
+    }
+
+    @Test
+    void onlyARotationWithoutGracePeriodClosesOpenConnections() throws Exception {
+        DroppedCas dropped = new DroppedCas(nodes.get(0).identity);
+        dropped.follow(records);
+        CertificateCheck check = dropped.before((certificate, memberId) -> null);
+        List<X509Certificate> connections = new ArrayList<>(List.of(client(nodes.get(1))));
+        Supplier<List<Boolean>> open = () -> connections.stream()
+                .map(one -> check.refusalOfStanding(one, 0) == null)
+                .toList();
+
+        connections.add(rotate(Duration.ofHours(1), 0));
+        assertThat(open.get()).containsExactly(true, true);
+        connections.add(rotate(Duration.ZERO, 0));
+        assertThat(open.get()).containsExactly(false, false, true);
+        rotate(Duration.ZERO, 1);
+        connections.add(rotate(Duration.ofHours(1), 2));
+        assertThat(open.get()).containsExactly(false, false, true, true);
+        connections.add(rotate(Duration.ZERO, 2));
+        assertThat(open.get()).containsExactly(false, false, false, false, true);
+    }
+
+    /** Completes a rotation, and returns a client certificate of the remaining CA. */
+    private X509Certificate rotate(Duration keepOld, int undos) throws Exception {
+        rotation.start(null, TestPki.CLUSTER, keepOld);
+        checkAll();
+        for (int i = 0; i < undos; i++) {
+            rotation.undo();
+        }
+        for (int step = 0; step < 3; step++) {
+            rotation.advance();
+            checkAll();
+            now.advance(keepOld);
+        }
+        assertThat(rotation.progress()).isEmpty();
+        return client(nodes.get(1));
     }
 
     @Test
