@@ -78,6 +78,11 @@ final class NativeTls {
     }
 
     private @Nullable SslContext create(PrivateKey key, List<X509Certificate> chain) {
+        String obstacle = NativeTlsPolicy.obstacle();
+        if (obstacle != null) {
+            log.info("clients get the JDK's slower TLS handshakes instead of BoringSSL's, because {}", obstacle);
+            return null;
+        }
         try {
             OpenSsl.ensureAvailability();
             var created = (OpenSslContext) SslContextBuilder.forServer(key, chain)

@@ -8,7 +8,12 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.testing.JdkSensitive;
 import io.quorlite.tls.TestCa;
+import io.quorlite.tls.TlsIdentity;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Security;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
@@ -16,9 +21,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@JdkSensitive
 class NativeTlsTest {
     /** Returns the client's session after a handshake, and after any session ticket has arrived. */
     private static SSLSession connect(NativeTls tls, SSLContext client, String protocol) throws Exception {
@@ -74,5 +82,32 @@ class NativeTlsTest {
         served.hold(renewed);
         presented.hold(ca.issue(2));
         assertThat(connect(tls, client, protocol).getPeerCertificates()).containsExactly(renewed.certificate());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "AES_128_CBC", "x25519", "EC keySize < 384"})
+    void leavesAStricterPolicyToTheJdk(String disabled) throws Exception {
+        TestCa ca = new TestCa("cluster");
+        TlsIdentity identity = ca.identity(new TestCa.Holder(ca.issue(1)));
+        var unused = identity.acceptingEngine(); // the JDK reads its policy once, and must not see the change
+        String policy = Security.getProperty("jdk.tls.disabledAlgorithms");
+        Security.setProperty("jdk.tls.disabledAlgorithms", policy + ", " + disabled);
+        try {
+            assertThat(new NativeTls(identity).newHandler(ByteBufAllocator.DEFAULT))
+                    .isNull();
+        } finally {
+            Security.setProperty("jdk.tls.disabledAlgorithms", policy);
+        }
+    }
+
+    @Test
+    void leavesMuslToTheJdk(@TempDir Path directory) throws Exception {
+        Path map = directory.resolve("maps");
+        String mapping = "7f00-7f10 r-xp 00014000 00:2f 42 /lib/";
+
+        assertThat(NativeTlsPolicy.obstacle(Files.writeString(map, mapping + "libc.so.6")))
+                .isNull();
+        assertThat(NativeTlsPolicy.obstacle(Files.writeString(map, mapping + "ld-musl-x86_64.so.1")))
+                .contains("musl");
     }
 }

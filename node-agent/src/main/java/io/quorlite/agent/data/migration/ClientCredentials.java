@@ -3,10 +3,12 @@ package io.quorlite.agent.data.migration;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.server.internal.grpc.NativeTlsPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -43,8 +45,10 @@ public record ClientCredentials(
                             + option + "key");
         }
         try {
-            SslContextBuilder context =
-                    GrpcSslContexts.forClient().trustManager(Pem.certificates(TextFile.read(authority)));
+            SslContextBuilder context = NativeTlsPolicy.obstacle() == null
+                    ? GrpcSslContexts.forClient()
+                    : GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+            context.trustManager(Pem.certificates(TextFile.read(authority)));
             if (certificate != null && key != null) {
                 context.keyManager(Pem.privateKey(TextFile.read(key)), Pem.certificates(TextFile.read(certificate)));
             } else if (certificate != null || key != null) {
