@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Paces the large writes of one HTTP/2 connection with flow control, so that a burst waits in its clients instead of filling the heap and the Raft pipeline. A stream starts with a window of 64 KiB, which is enough for a small request. The first bytes of a larger write state its size, and its window opens when the server's {@link Budget} admits that size. Confined to the connection's event loop.
+ *
+ * <p>An admitted write reserves capacity for bytes that have not arrived. Connections that upload slowly therefore have their own lane of the budget, and delay only each other.
  */
 public final class RequestPacer extends Http2FrameListenerDecorator {
     public static final int INITIAL_WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
@@ -36,6 +38,9 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
 
     /** How long an admitted write counts against the budget at most, so that a slow client or a lost quorum cannot block the queue. */
     private static final long ADMISSION_MILLIS = 1_000;
+
+    /** The time within which an admitted write must arrive. Otherwise the write is late, and its connection is slow. */
+    private static final long UPLOAD_MILLIS = 100;
 
     private static final List<AsciiString> WRITES =
             List.of(AsciiString.of("/etcdserverpb.KV/Put"), AsciiString.of("/etcdserverpb.KV/Txn"));
@@ -55,6 +60,11 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
 
     private boolean connectionOpened;
 
+    /** Whether this connection uses the slow lane: from a late write until a write arrives in time while none is late. */
+    private boolean slow;
+
+    private int lateWrites;
+
     private RequestPacer(Http2ConnectionHandler handler, Budget budget) {
         super(handler.decoder().frameListener());
         this.connection = handler.connection();
@@ -70,6 +80,7 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
             @Override
             public void onStreamClosed(Http2Stream stream) {
                 if (stream.<Object>getProperty(pacer.key) instanceof LargeWrite write) {
+                    write.endUpload();
                     write.release();
                 }
             }
@@ -107,14 +118,17 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
     @Override
     public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean end)
             throws Http2Exception {
-        Http2Stream stream = end ? null : connection.stream(streamId);
-        if (stream != null && stream.<Object>getProperty(key) instanceof Unopened kind) {
+        Http2Stream stream = connection.stream(streamId);
+        if (!end && stream != null && stream.<Object>getProperty(key) instanceof Unopened kind) {
             stream.removeProperty(key);
             if (kind == Unopened.WRITE && data.readableBytes() >= PREFIX_BYTES) {
                 pace(ctx, stream, PREFIX_BYTES + data.getUnsignedInt(data.readerIndex() + 1));
             } else {
                 setWindow(stream, OPEN_WINDOW_BYTES);
             }
+        }
+        if (stream != null && stream.<Object>getProperty(key) instanceof LargeWrite write) {
+            write.received(data.readableBytes());
         }
         return super.onDataRead(ctx, streamId, data, padding, end);
     }
@@ -132,7 +146,7 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
         waiting.add(write);
         setWindow(stream, 0);
         if (waiting.size() == 1) {
-            budget.request(write);
+            write.request();
         }
     }
 
@@ -147,6 +161,10 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
         final long bytes;
         private final Http2Stream stream;
         private @Nullable Future<?> expiry; // not null while this write counts against the budget
+        private @Nullable Future<?> upload; // not null from the admission until the last byte
+        private Lane lane = budget.fast;
+        private long receivedBytes;
+        private boolean late;
 
         LargeWrite(ChannelHandlerContext ctx, Http2Stream stream, long bytes) {
             this.ctx = ctx;
@@ -154,16 +172,24 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
             this.bytes = bytes;
         }
 
+        void request() {
+            lane = slow ? budget.slow : budget.fast;
+            lane.request(this);
+        }
+
         void admitted() {
             waiting.remove();
             budget.waiting.release();
             expiry = ctx.executor().schedule(this::release, ADMISSION_MILLIS, TimeUnit.MILLISECONDS);
             if (!waiting.isEmpty()) {
-                budget.request(waiting.element());
+                waiting.element().request();
             }
             if (stream.state() == Http2Stream.State.CLOSED) {
                 release();
                 return;
+            }
+            if (receivedBytes < bytes) {
+                upload = ctx.executor().schedule(this::markLate, UPLOAD_MILLIS, TimeUnit.MILLISECONDS);
             }
             try {
                 setWindow(stream, OPEN_WINDOW_BYTES);
@@ -173,23 +199,55 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
             }
         }
 
+        private void markLate() {
+            late = true;
+            lateWrites++;
+            slow = true;
+            if (expiry != null && lane == budget.fast && budget.slow.tryAdopt(bytes)) {
+                lane = budget.slow;
+                budget.fast.release(bytes);
+            }
+        }
+
+        void received(int more) {
+            receivedBytes += more;
+            if (receivedBytes >= bytes && upload != null) {
+                slow = lateWrites > 0;
+                endUpload();
+            }
+        }
+
+        void endUpload() {
+            if (upload != null) {
+                upload.cancel(false);
+                upload = null;
+                lateWrites -= late ? 1 : 0;
+            }
+        }
+
         void release() {
             if (expiry != null) {
                 expiry.cancel(false);
                 expiry = null;
-                budget.release(bytes);
+                lane.release(bytes);
             }
         }
     }
 
-    /** Admits the large writes of all connections in order, a few at a time. Thread-safe. */
+    /** The capacity for the large writes of all connections. Thread-safe. */
     public static final class Budget {
-        /** The size of the admitted writes from which further ones wait. A small write queues behind about this much from each member. */
-        private static final long ADMITTED_BYTES_MAX = 4L << 20;
-
         /** A permit for each write that may wait. Their first windows take at most a quarter of the direct memory. */
         private final Semaphore waiting =
                 new Semaphore((int) Math.min(10_000, PlatformDependent.maxDirectMemory() / 4 / INITIAL_WINDOW_BYTES));
+
+        private final Lane fast = new Lane();
+        private final Lane slow = new Lane();
+    }
+
+    /** Admits large writes in order, a few at a time. Thread-safe. */
+    private static final class Lane {
+        /** The size of the admitted writes from which further ones wait. A small write queues behind about this much from each member. */
+        private static final long ADMITTED_BYTES_MAX = 4L << 20;
 
         private final Queue<LargeWrite> queue = new ArrayDeque<>();
         private long admittedBytes;
@@ -197,6 +255,15 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
         private synchronized void request(LargeWrite write) {
             queue.add(write);
             release(0);
+        }
+
+        /** Takes over a write that another lane has admitted, up to a limit, because paused clients may all resume at once. */
+        private synchronized boolean tryAdopt(long bytes) {
+            if (admittedBytes >= 2 * ADMITTED_BYTES_MAX) {
+                return false;
+            }
+            admittedBytes += bytes;
+            return true;
         }
 
         private synchronized void release(long bytes) {
