@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * revision. A lagging watch has been sent all its events below its next revision, which is at most {@link #revision}.
  */
 final class WatchTable {
-    /** The bytes of previous versions that the apply thread loads for one revision. A watch that needs more reads that revision from the history, so that writes do not wait. */
-    private static final long LIVE_PREVIOUS_BYTES_MAX = 16L << 20;
-
     private final WatchLimits limits;
     private final LongSupplier compactRevision;
     private final Set<HubStream> streams = new LinkedHashSet<>();
@@ -73,8 +70,7 @@ final class WatchTable {
     void publish(long mainRevision, List<KeyEvent> events, PreviousVersions previous) {
         requireNext(mainRevision, events);
         startDue(mainRevision);
-        LimitedPrevious limited =
-                new LimitedPrevious(previous, Math.min(limits.previousBytesMax(), LIVE_PREVIOUS_BYTES_MAX));
+        LimitedPrevious limited = new LimitedPrevious(previous, limits.previousBytesMax());
         Map<WatcherGroup, List<WatchEvent>> matches = EventMatcher.match(live, events, limited);
 
         List<Watcher> slow = new ArrayList<>();

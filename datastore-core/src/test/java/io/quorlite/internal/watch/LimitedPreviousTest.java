@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,8 +41,7 @@ class LimitedPreviousTest {
             return new KeyValue(key, Bytes.wrap(new byte[1_000]), 2, 2, 1, 0);
         }
     };
-    private final WatchHub hub =
-            new WatchHub(history, rounds::add, new WatchLimits(10, 10, 10, 1 << 20, 10, 1, 2_000), 2);
+    private WatchHub hub = new WatchHub(history, rounds::add, new WatchLimits(10, 10, 10, 1 << 20, 10, 1, 2_000), 2);
 
     private List<WatchMessage> watch(long start, boolean prevKv) {
         List<WatchMessage> messages = new ArrayList<>();
@@ -87,5 +87,20 @@ class LimitedPreviousTest {
                 .isInstanceOfSatisfying(
                         WatchMessage.Events.class,
                         sent -> assertThat(sent.events()).hasSize(5));
+    }
+
+    /** A watch that had to read the revision from the history would be cancelled by the next compaction. */
+    @Test
+    void liveWatchReceivesALargeDeleteWithoutTheHistory() {
+        hub = new WatchHub(history, rounds::add, WatchLimits.ofHeap(1L << 30), 2);
+        Bytes value = Bytes.wrap(new byte[6 << 20]);
+        List<WatchMessage> messages = watch(3, true);
+
+        hub.publish(3, DELETIONS, (key, main) -> new KeyValue(key, value, 2, 2, 1, 0));
+
+        assertThat(rounds).isEmpty();
+        assertThat(((WatchMessage.Events) messages.get(1)).events())
+                .hasSize(5)
+                .allMatch(sent -> sent.event().prevKv() != null);
     }
 }
