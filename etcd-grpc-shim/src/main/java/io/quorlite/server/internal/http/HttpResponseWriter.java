@@ -85,6 +85,7 @@ final class HttpResponseWriter implements CallOutput {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         keepAlive &= chunked;
         HttpUtil.setTransferEncodingChunked(response, chunked);
+        response.headers().set("X-Accel-Buffering", "no"); // nginx would hold events back until its buffer is full
         addHeaders(response, contentType);
         var unused = ctx.write(response);
     }

@@ -36,6 +36,7 @@ class ChangeEventsTest extends HranaFixture {
         Iterator<String> events =
                 response.body().filter(line -> line.length() > 1).iterator();
         assertThat(response.headers().firstValue("Content-Type")).contains("text/event-stream");
+        assertThat(response.headers().firstValue("X-Accel-Buffering")).contains("no");
         assertThat(events.next()).startsWith("data: {\"position\":").contains("\"all\":true");
 
         writer.run("INSERT INTO t VALUES (1)", "INSERT INTO [Ü\\nx] VALUES (1)");
