@@ -81,7 +81,7 @@ public interface AuthChange {
                 throw new AuthException(Kind.USER_EXISTS, "the user " + Bytes.utf8(name) + " already exists");
             }
             requireCapacity(now);
-            return write(now, new User(name, now.revision() + 1, password, List.of()));
+            return write(now, new User(name, now.revision() + 1, now.revision() + 1, password, List.of()));
         };
     }
 

@@ -20,6 +20,7 @@ import java.util.Locale;
  *                   since REVISION           when authentication was enabled
  *                   root REVISION            when the role root was last deleted; 0 if never
  * auth/user/NAME    changed REVISION
+ *                   created REVISION         absent if the same as changed
  *                   password HASH            absent if the user has no password
  *                   role REVISION NAME       one line per grant
  * auth/role/NAME    created REVISION
@@ -62,6 +63,9 @@ public final class AuthRecords {
 
     public static Bytes encode(User user) {
         StringBuilder text = new StringBuilder("changed " + user.changed() + "\n");
+        if (user.created() != user.changed()) {
+            text.append("created ").append(user.created()).append('\n');
+        }
         if (user.password() != null) {
             text.append("password ").append(user.password()).append('\n');
         }
@@ -73,18 +77,20 @@ public final class AuthRecords {
     }
 
     public static User decodeUser(String name, Bytes value) {
+        long created = Long.MAX_VALUE;
         long changed = 0;
         String password = null;
         List<Grant> grants = new ArrayList<>();
         for (String[] line : lines(value)) {
             switch (line[0]) {
+                case "created" -> created = Long.parseLong(line[1]);
                 case "changed" -> changed = Long.parseLong(line[1]);
                 case "password" -> password = line[1];
                 case "role" -> grants.add(new Grant(NameEscaping.decode(line[2]), Long.parseLong(line[1])));
                 default -> {}
             }
         }
-        return new User(name, changed, password, grants);
+        return new User(name, Math.min(created, changed), changed, password, grants);
     }
 
     public static Bytes encode(AuthRole role) {

@@ -26,9 +26,11 @@ public record CallerWatches(Caller caller, Supplier<AuthState> auth) implements 
         return refusal(established(), rights -> rights.requireRead(keys));
     }
 
-    /** Returns the caller with a login that never expires. As in etcd, existing watches outlive a password change. */
+    /** Returns the caller with a login that lasts as long as its user. As in etcd, existing watches outlive a password change. */
     private Caller established() {
-        return caller instanceof Caller.User user ? new Caller.User(user.name(), Long.MAX_VALUE) : caller;
+        return caller instanceof Caller.User user && !auth.get().isRecreated(user)
+                ? new Caller.User(user.name(), Long.MAX_VALUE)
+                : caller;
     }
 
     /**
