@@ -17,6 +17,7 @@ import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
+import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
@@ -40,6 +41,7 @@ public final class BackupFiles {
 
     private static final Logger log = Loggers.getLogger(BackupFiles.class);
     private static final String TEMPORARY_SUFFIX = ".part";
+    private static final int COPY_BYTES = 1 << 16;
 
     private BackupFiles() {}
 
@@ -229,6 +231,9 @@ public final class BackupFiles {
             long revision = new RestoreRevision(Instant.now(), bump)
                     .ofNewCluster(backup.revision(), backup.created(), newestSeenRevision);
             StoreFile.toNewClusterDatabase(database, revision - backup.revision());
+            try (SnapshotSqlFiles databases = SnapshotSqlFiles.in(DatabaseFiles.sqlDirectory(database), database)) {
+                databases.attach();
+            }
             restored[0] = backup;
         })) {
             log.info(
@@ -238,6 +243,31 @@ public final class BackupFiles {
                     directory);
         }
         return restored[0];
+    }
+
+    /**
+     * Writes the form of a backup that an online restore sends to a cluster that replicates pages: its SQL databases
+     * have their checksums. Members only unpack those files, so they get the same bytes whichever release they run.
+     *
+     * @param verified the result of verifying {@code file}
+     * @param target the file to write, which the caller deletes
+     * @throws DamagedBackupException if {@code file} has changed since it was verified
+     */
+    public static Verified withPageFormat(Path file, Verified verified, Path target) throws IOException {
+        createPrivate(target);
+        try (BackupChunkReader chunks = new BackupChunkReader(
+                        file, verified.bytes() - ChecksumTrailer.LENGTH, verified.sha256(), COPY_BYTES);
+                OutputStream out = Files.newOutputStream(target)) {
+            while (chunks.hasNext()) {
+                out.write(chunks.next().unsafeArray());
+            }
+        }
+        try (SnapshotSqlFiles databases = SnapshotSqlFiles.of(target, Throttle.none())) {
+            databases.attach();
+            databases.appendTo(target, Throttle.none());
+        }
+        ChecksumTrailer.append(target, Throttle.none());
+        return verify(target);
     }
 
     /**

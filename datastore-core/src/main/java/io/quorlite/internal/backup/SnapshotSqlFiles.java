@@ -22,7 +22,7 @@ import java.util.TreeMap;
 
 /**
  * The SQL database files that belong to a member's snapshot, one file per database. Used while the databases are being
- * added to a backup.
+ * added to a backup, or restored from one.
  */
 final class SnapshotSqlFiles implements Closeable {
     private final SortedMap<Long, String> names;
@@ -132,6 +132,13 @@ final class SnapshotSqlFiles implements Closeable {
                     temporary ? SqlFile.detach(each.getValue()) : SqlFile.detachDurably(each.getValue()));
         }
         return commitGroupCounts;
+    }
+
+    /** Gives each SQL database file of a backup the format of page replication; see {@link SqlFile#attach}. */
+    void attach() throws IOException {
+        for (Path file : files.values()) {
+            SqlFile.attach(file);
+        }
     }
 
     void appendTo(Path backup, Throttle throttle) throws IOException {

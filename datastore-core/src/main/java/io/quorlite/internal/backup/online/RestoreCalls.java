@@ -9,6 +9,7 @@ import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.backup.BackupChunkReader;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.internal.backup.checksum.ChecksumTrailer;
 import io.quorlite.internal.command.RestoreStep;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.proposal.Proposer;
@@ -133,7 +134,7 @@ public final class RestoreCalls {
 
     private long restoreBackup(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
         BackupFiles.Verified verified = BackupFiles.verify(file);
-        String sha256 = verified.sha256();
+
         BackupFacts backup = BackupFiles.facts(file);
         require(plan(backup, options.bumpRevision()), options);
         if (!verified.backup().databases().isEmpty() && !has(Feature.SQL_DATABASES)) {
@@ -145,8 +146,9 @@ public final class RestoreCalls {
         long id = ThreadLocalRandom.current().nextLong();
         boolean loading = false;
         try {
-            Staging staged =
-                    send(id, new BackupChunkReader(file, backup.bytes(), sha256, CHUNK_BYTES), backup.bytes(), sent);
+            Staging staged = !verified.backup().databases().isEmpty() && has(Feature.PAGE_REPLICATION)
+                    ? sendWithPageFormat(id, file, verified, sent)
+                    : send(id, file, verified, sent);
             long revision = firstRevision(backup, reads.check().join(), options.bumpRevision());
             loading = true;
             boolean accepted = steps.load(new RestoreStep.Load(id, staged.hash(), revision));
@@ -255,8 +257,23 @@ public final class RestoreCalls {
         }
     }
 
-    private Staging send(long id, BackupChunkReader chunks, long bytes, LongConsumer sent) throws IOException {
-        try (chunks) {
+    /** Sends a converted copy of the backup. The copy borrows the disk space that the preflight has confirmed for the loaded data. */
+    private Staging sendWithPageFormat(long id, Path file, BackupFiles.Verified original, LongConsumer sent)
+            throws IOException {
+        Path copy = staging.resolve("restore-with-pages");
+        try {
+            BackupFiles.Verified converted = BackupFiles.withPageFormat(file, original, copy);
+            long omitted =
+                    original.bytes() - converted.bytes(); // callers compare the progress with the original's size
+            return send(id, copy, converted, bytes -> sent.accept(bytes + omitted));
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+    }
+
+    private Staging send(long id, Path file, BackupFiles.Verified verified, LongConsumer sent) throws IOException {
+        long bytes = verified.bytes() - ChecksumTrailer.LENGTH;
+        try (BackupChunkReader chunks = new BackupChunkReader(file, bytes, verified.sha256(), CHUNK_BYTES)) {
             require(steps.propose(new RestoreStep.Begin(id, bytes)));
             Staging staged = Staging.of(id, bytes);
             while (chunks.hasNext()) {

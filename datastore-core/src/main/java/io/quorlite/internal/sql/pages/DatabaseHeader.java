@@ -72,6 +72,21 @@ public final class DatabaseHeader {
         }
     }
 
+    /**
+     * Stamps a database file that is not open and has no WAL with the checksum of its pages and the log index 0. Also
+     * puts the file into WAL mode, because SQLite would otherwise change the first page when a member opens the file.
+     */
+    public static void addStamp(Path file, long sequence) throws IOException {
+        try (PositionalFile database = PositionalFile.openForWriting(file)) {
+            byte[] header = read(database);
+            adapt(header, schemaCookie(header));
+            database.write(0, header, BYTES);
+            stamp(header, new CommitGroupPosition(sequence, PageChecksums.ofFile(file, () -> {}), 0, 0));
+            database.write(0, header, BYTES);
+            database.sync();
+        }
+    }
+
     static int pageBytes(byte[] header) {
         int size = ByteBuffer.wrap(header).getShort(PAGE_BYTES_AT) & 0xffff;
         int bytes = size == 1 ? 1 << 16 : size;

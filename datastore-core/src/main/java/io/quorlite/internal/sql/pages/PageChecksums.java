@@ -80,16 +80,25 @@ public final class PageChecksums {
      * @throws CorruptDatabaseException if the checksum differs
      */
     public static void verify(Path file, long expected, Runnable step) throws IOException {
+        requireEqual(ofFile(file, step), expected);
+    }
+
+    /** Returns the database checksum of a file that is not open and has no WAL. */
+    static long ofFile(Path file, Runnable step) throws IOException {
         try (FileImage image = FileImage.open(file, DatabaseCopies.length(file))) {
-            byte[] content = new byte[image.pageBytes()];
-            long sum = 0;
-            for (int page = 1; page <= image.pageCount(); page++) {
-                image.readUnstamped(page, content);
-                sum += term(page, crc(content));
-                step.run();
-            }
-            requireEqual(checksum(sum), expected);
+            return ofPages(image, image.pageBytes(), step);
         }
+    }
+
+    static long ofPages(PageImage image, int pageBytes, Runnable step) throws IOException {
+        byte[] content = new byte[pageBytes];
+        long sum = 0;
+        for (int page = 1; page <= image.pageCount(); page++) {
+            image.readUnstamped(page, content);
+            sum += term(page, crc(content));
+            step.run();
+        }
+        return checksum(sum);
     }
 
     /** Throws {@link CorruptDatabaseException} unless a version of a closed database has the expected checksum. */

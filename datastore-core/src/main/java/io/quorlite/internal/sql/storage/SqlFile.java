@@ -107,6 +107,31 @@ public final class SqlFile {
         return LargeStack.call(() -> detachHere(file, true));
     }
 
+    /**
+     * Reverses {@link #detach}: gives a database from a backup the format of page replication, with a checksum. The
+     * resulting bytes depend on SQLite's version, so all members must get the result of one call.
+     *
+     * @param copy a file whose checksum in the backup was verified; a failure leaves the file unusable
+     */
+    public static void attach(Path copy) throws IOException {
+        LargeStack.run(() -> {
+            long sequence;
+            try (Connection connection = DatabaseCopies.openForChange(copy)) {
+                sequence = CommitGroupTable.read(connection).sequence();
+                CommitGroupTable.drop(connection);
+            } catch (SQLException e) {
+                throw StorageException.of("restoring the SQL database " + copy, e);
+            }
+            if (sequence > 0) {
+                DatabaseHeader.addStamp(copy, sequence);
+            } else { // a member may create the file of an unwritten database by itself, so that file must be blank
+                Files.delete(copy);
+                create(copy);
+                DatabaseFiles.syncDirectory(copy);
+            }
+        });
+    }
+
     private static Connection open(Path file, boolean durable) throws SQLException {
         return durable ? DatabaseCopies.openDurably(file) : DatabaseCopies.openForChange(file);
     }

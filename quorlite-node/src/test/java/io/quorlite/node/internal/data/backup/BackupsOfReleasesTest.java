@@ -10,6 +10,11 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.internal.sql.pages.DatabaseHeader;
+import io.quorlite.internal.sql.storage.SqlFile;
+import io.quorlite.internal.sql.storage.SqlSalvage;
+import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.members.Release;
@@ -73,6 +78,7 @@ class BackupsOfReleasesTest {
             get(store.put(Op.Put.of(Bytes.utf8("replaced"), Bytes.utf8("1"))));
 
             store.restoreCluster(temp.resolve("plain.db"), true, bytes -> {});
+            assertChecksums(temp.resolve("running"));
 
             assertDataOfRevision4(store);
         }
@@ -228,7 +234,19 @@ class BackupsOfReleasesTest {
     private Datastore restore(Path backup) throws IOException {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("from-" + backup.getFileName()));
         Datastore.restore(backup, config);
+        assertChecksums(config.directory());
         return Datastore.open(config);
+    }
+
+    private static void assertChecksums(Path directory) throws IOException {
+        Path databases = directory.resolve("db/sql");
+        assertThat(SqlSalvage.idsIn(databases)).isNotEmpty().allSatisfy(id -> {
+            Path file = DatabaseFiles.sqlFile(databases, id);
+            assertThat(DatabaseHeader.positionOf(file))
+                    .as("the stamp of %s", file)
+                    .isNotNull();
+            assertThat(SqlFile.verify(file, Throttle.none())).isPositive();
+        });
     }
 
     /** Parses the CA as of its creation, so that the test outlives the certificate. */
