@@ -123,6 +123,11 @@ public record HealthParts(
             }
 
             @Override
+            public boolean fitsCheckpoint(long bytes) {
+                return disk.leavesSpaceForLog(bytes);
+            }
+
+            @Override
             public boolean isExhausted() {
                 return disk.isExhausted();
             }

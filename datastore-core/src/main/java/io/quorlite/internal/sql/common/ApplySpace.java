@@ -24,6 +24,11 @@ public interface ApplySpace {
      */
     long freeBytes();
 
+    /** Returns whether a checkpoint may add {@code bytes} to a database file. A checkpoint frees its WAL, so it may use some of the space that is set aside. */
+    default boolean fitsCheckpoint(long bytes) {
+        return bytes <= freeBytes();
+    }
+
     /** Returns whether the disk is so full that a running write must be aborted. */
     boolean isExhausted();
 }

@@ -358,6 +358,16 @@ public final class PageStore implements Closeable {
         return new PointerMap(committedVersion(), pageBytes).roots(PageDelta.pageNumbers(chunk, pageBytes));
     }
 
+    /** Returns the bytes that a checkpoint would add to the database file. */
+    long checkpointGrowth() throws IOException {
+        return Math.max(0, (long) pageCount() * pageBytes - database.length());
+    }
+
+    /** Returns the bytes by which the WAL file must grow to hold {@code frames} more committed frames. Those frames overwrite a hidden commit. */
+    public long walGrowth(int frames) throws IOException {
+        return Math.max(0, WalWriter.length(index.state().frames() + frames, pageBytes) - wal.length());
+    }
+
     /** Returns the length of the WAL file. */
     public long walBytes() throws IOException {
         return wal.length();
@@ -437,6 +447,11 @@ public final class PageStore implements Closeable {
             }
             copy.sync();
         }
+    }
+
+    /** Returns whether {@link #stop} was called. */
+    public boolean isStopped() {
+        return stopped;
     }
 
     private void requireRunning() {

@@ -8,6 +8,14 @@ import java.util.Arrays;
 
 /** One committed transaction that is being written to a database's WAL, chunk by chunk. It has no effect unless {@link #commit} succeeds. Not thread-safe. */
 public final class PageUpdate {
+    /** The number of pages between two calls of a {@link Guard}. */
+    private static final int GUARD_PAGES = 32;
+
+    /** A check that may abort an update by throwing. It runs within chunks, because a chunk of small differences can expand to hundreds of MiB. */
+    public interface Guard {
+        void check() throws IOException;
+    }
+
     private final PageStore file;
     private final PageImage before;
     private final PageChecksums checksums;
@@ -17,6 +25,8 @@ public final class PageUpdate {
 
     /** The new content of page 1. That page is written last, because it holds the log position. */
     private final byte[] firstPage;
+
+    private int addedPages;
 
     /** @param checksums the checksums of {@code before}, which this update changes; empty if the transaction replaces all pages */
     PageUpdate(PageStore file, PageImage before, PageChecksums checksums, WalWriter writer, int pageCount)
@@ -45,8 +55,11 @@ public final class PageUpdate {
      *
      * @throws CorruptDatabaseException if a resulting page differs from the leader's
      */
-    public void add(byte[] chunk) throws IOException {
+    public void add(byte[] chunk, Guard guard) throws IOException {
         for (ByteBuffer in = ByteBuffer.wrap(chunk); in.hasRemaining(); ) {
+            if (++addedPages % GUARD_PAGES == 0) {
+                guard.check();
+            }
             int page = in.getInt();
             int crc = in.getInt();
             byte[] target = page == 1 ? firstPage : content;

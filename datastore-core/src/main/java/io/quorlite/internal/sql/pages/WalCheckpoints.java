@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.pages;
 
+import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.support.DaemonThreads;
@@ -52,6 +53,7 @@ public final class WalCheckpoints implements AutoCloseable {
 
     private final PageStore pages;
     private final SQLiteConnection connection;
+    private final ApplySpace space;
     private final Executor threads;
     private final Consumer<Throwable> failures;
     private final AtomicBoolean syncing = new AtomicBoolean();
@@ -68,10 +70,16 @@ public final class WalCheckpoints implements AutoCloseable {
      * @param connection a write connection that has no open transaction during checkpoints
      * @param failures called with an error from a background sync
      */
-    public WalCheckpoints(PageStore pages, SQLiteConnection connection, Executor threads, Consumer<Throwable> failures)
+    public WalCheckpoints(
+            PageStore pages,
+            SQLiteConnection connection,
+            ApplySpace space,
+            Executor threads,
+            Consumer<Throwable> failures)
             throws SQLException {
         this.pages = pages;
         this.connection = connection;
+        this.space = space;
         this.threads = threads;
         this.failures = failures;
         connection.setBusyTimeout(READER_WAIT_MILLIS);
@@ -158,8 +166,10 @@ public final class WalCheckpoints implements AutoCloseable {
                 ? CompletableFuture.runAsync(() -> syncWhile(running), task -> DaemonThreads.start("sql-sync", task))
                 : CompletableFuture.completedFuture(null);
         try {
-            pages.checkpoint(
-                    () -> blocked.set(SqliteDatabase.queryLong(connection, "PRAGMA wal_checkpoint(TRUNCATE)") != 0));
+            if (fits()) {
+                pages.checkpoint(() ->
+                        blocked.set(SqliteDatabase.queryLong(connection, "PRAGMA wal_checkpoint(TRUNCATE)") != 0));
+            }
         } catch (SQLException e) {
             if (!SqliteError.of(e).isFull()) { // ignore a full disk: the WAL is intact for a later checkpoint
                 throw e;
@@ -174,6 +184,20 @@ public final class WalCheckpoints implements AutoCloseable {
         walBytes = syncedBytes;
         checkpointNanos = System.nanoTime();
         return blocked.get();
+    }
+
+    /** Returns whether the disk has space for a checkpoint. A checkpoint that filled the disk would make the next write of the Raft log fail. */
+    public boolean fits() throws IOException {
+        long growth = pages.checkpointGrowth();
+        return growth == 0 || space.fitsCheckpoint(growth);
+    }
+
+    /** Makes the WAL that an earlier process has left durable, with a checkpoint if possible. */
+    public void recover() throws IOException, SQLException {
+        var unusedBlocked = checkpoint();
+        if (retainedBytes > 0) {
+            persist();
+        }
     }
 
     /** Syncs the database file repeatedly during a large checkpoint. SQLite's single sync at the end would occupy the disk, and delay the Raft log's syncs. */

@@ -5,12 +5,13 @@ import io.quorlite.internal.sql.common.WriteRejection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import java.sql.SQLException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 
 /**
  * A size limit on an SQL database's file, enforced by SQLite's {@code max_page_count}. While a client's statement runs,
- * the limit comes from the {@link SqlQuota}; while a committed log entry is applied, it comes from the free disk space.
+ * the limit comes from the {@link SqlQuota} and the free disk space; while a committed log entry is applied, only from the latter.
  * The limit must be lifted for all other writes, such as commits and the replay of preempted transactions. Used only by
  * the holder of the database's write lock.
  */
@@ -20,6 +21,9 @@ public final class FileLimit {
      * periodic check of free space during statements is then enough.
      */
     private static final long UNLIMITED_ABOVE_FREE_BYTES = 16L << 30;
+
+    /** The same threshold for a client's statement. It is lower, because setting a limit slows every statement. */
+    private static final long CLIENT_UNLIMITED_ABOVE_FREE_BYTES = 4L << 30;
 
     /** The number of times that each written page takes disk space: once in the WAL and once in the database file. */
     private static final int COPIES = 2;
@@ -32,27 +36,36 @@ public final class FileLimit {
     private final ApplySpace space;
     private final long pageBytes;
     private final long unlimited;
+    private final LongSupplier committedBytes;
     private boolean on;
+    private boolean limitedByDisk;
 
     /**
      * Creates a file size limit that is not in force until {@link #setForClient} or {@link #setForLog} is called.
      *
      * @param database the database id
      */
-    public FileLimit(SQLiteConnection connection, SqlQuota quota, long database, ApplySpace space) throws SQLException {
+    public FileLimit(
+            SQLiteConnection connection, SqlQuota quota, long database, ApplySpace space, LongSupplier committedBytes)
+            throws SQLException {
         this.connection = connection;
         this.quota = quota;
         this.database = database;
         this.space = space;
+        this.committedBytes = committedBytes;
         this.pageBytes = SqliteDatabase.queryLong(connection, "PRAGMA page_size");
         this.unlimited = SqliteDatabase.queryLong(connection, PAGES_MAX);
     }
 
     /**
-     * Limits the file to its quota for a client's statement, until {@link #lift}. A file above its quota cannot grow.
+     * Limits the file to its quota and the free disk space for a client's statement, until {@link #lift}. A file above its quota cannot grow.
      */
     void setForClient() {
-        long bytes = quota.bytesFor(database);
+        long free = space.freeBytes();
+        long onDisk = free < CLIENT_UNLIMITED_ABOVE_FREE_BYTES ? committedBytes.getAsLong() + free : Long.MAX_VALUE;
+        long inQuota = quota.bytesFor(database);
+        limitedByDisk = onDisk < inQuota;
+        long bytes = Math.min(onDisk, inQuota);
         if (bytes != Long.MAX_VALUE) {
             pages(bytes / pageBytes);
         }
@@ -96,9 +109,13 @@ public final class FileLimit {
     }
 
     /**
-     * Returns the error to report for a write that exceeds the SQL storage quota, or null if no quota is configured.
+     * Returns the error to report for a write that exceeds the limit of {@link #setForClient}, or null if there is no limit.
      */
     @Nullable WriteRejection quotaRejection() {
+        if (limitedByDisk) {
+            return new WriteRejection(
+                    "the transaction does not fit on the leader's disk; free disk space, or write less", false);
+        }
         return quota.bytes() == 0 ? null : quota.rejection();
     }
 }

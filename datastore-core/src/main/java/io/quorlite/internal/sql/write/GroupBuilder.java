@@ -17,6 +17,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /**
  * The leader's side of a database file: it opens a commit group in SQLite, captures the group's changes for the log,
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * of the write lock.
  */
 final class GroupBuilder {
+    /** The number of times that a group of all pages stores the database again: in the Raft log, as staged chunks and in the WAL. */
+    private static final int CONVERSION_COPIES = 3;
+
     private final Path file;
     private final long id;
     private final ReplicaSettings settings;
@@ -105,6 +110,30 @@ final class GroupBuilder {
     }
 
     private PageCapture capture(SealedGroup group) throws IOException, SQLException {
+        boolean replaces = group.group().replacement() != null;
+        boolean allPages = group.group().format() == GroupFormat.ALL_PAGES;
+        if (allPages && !replaces && committed.position().sequence() > 0) {
+            requireSpaceToConvert();
+        }
+        PageCapture capture = captureChanges(group);
+        group.walGrowth = allPages || replaces ? pages.walGrowth(capture.pageCount()) : 0;
+        group.fileGrowth = Math.max(0, (long) capture.pageCount() * pages.pageBytes() - committed.bytes());
+        return capture;
+    }
+
+    private void requireSpaceToConvert() throws SQLException {
+        long needed = CONVERSION_COPIES * committed.bytes();
+        long free = settings.space().freeBytes();
+        if (free < needed) {
+            throw new SQLiteException(
+                    "not enough free disk space on the leader: this write converts the database from the format of an"
+                            + " earlier release, which temporarily needs " + needed + " bytes, and " + free
+                            + " are available; free disk space and retry",
+                    SQLiteErrorCode.SQLITE_FULL);
+        }
+    }
+
+    private PageCapture captureChanges(SealedGroup group) throws IOException, SQLException {
         SqlWriter writer = connections.active();
         CommitGroupPosition position = committed.position();
         CommitGroupPosition base = committed.hasPageFormat() ? position : null;

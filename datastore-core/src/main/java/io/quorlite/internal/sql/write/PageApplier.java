@@ -44,7 +44,7 @@ final class PageApplier {
         if (!commit.converts() && (!committed.hasPageFormat() || commit.base() != position.hash())) {
             throw diverged(last);
         }
-        if (!isOwn) { // the member that built the group checked space as its statements ran
+        if (!isOwn) { // the member that built the group checked the space before each chunk
             // Each added page takes disk space twice: in the WAL and in the database file.
             if ((long) commit.pageCount() * pages.pageBytes() - committed.bytes() > space.freeBytes() / 2) {
                 throw new ApplyPostponedException(true);
@@ -55,14 +55,26 @@ final class PageApplier {
         }
         CommitGroupPosition reached = position.next(commit.checksum(), index, 0);
         PageUpdate update = pages.update(commit.converts() ? null : position, commit.pageCount());
+        PageUpdate.Guard guard = new WalGuard();
         for (byte[] chunk = earlierChunks.next(); chunk != null; chunk = earlierChunks.next()) {
-            if (flags.isEnding() || !isOwn && space.isExhausted()) {
+            update.add(chunk, guard);
+        }
+        update.add(last.pages().unsafeArray(), guard);
+        update.commit(reached, () -> committed.pagesApplied(reached));
+    }
+
+    /** The guard that postpones a group if the database closes, or if the WAL grows on a full disk. Overwriting the leader's hidden commit takes no space. */
+    private final class WalGuard implements PageUpdate.Guard {
+        private long walBytes = Long.MAX_VALUE;
+
+        @Override
+        public void check() throws IOException {
+            long before = walBytes;
+            walBytes = pages.walBytes();
+            if (flags.isEnding() || (walBytes > before && space.isExhausted())) {
                 throw new ApplyPostponedException(!flags.isEnding());
             }
-            update.add(chunk);
         }
-        update.add(last.pages().unsafeArray());
-        update.commit(reached, () -> committed.pagesApplied(reached));
     }
 
     /** Returns the error for a commit group that does not fit this member's database. */

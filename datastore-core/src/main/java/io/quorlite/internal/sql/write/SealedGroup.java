@@ -26,6 +26,7 @@ final class SealedGroup {
     private @Nullable PageCapture capture;
     private volatile @Nullable SqlEntry latest;
     private int chunks;
+    private long stagedBytes;
 
     /**
      * The error, such as a violated deferred constraint, with which SQLite rejected the commit; null if there is none.
@@ -36,6 +37,12 @@ final class SealedGroup {
 
     /** The value of {@link PageChunk.Commit#base}. */
     long base;
+
+    /** The bytes that applying the group adds to the leader's WAL, beyond the frames of the hidden commit. */
+    long walGrowth;
+
+    /** The bytes that the group adds to the database file. */
+    long fileGrowth;
 
     SealedGroup(OpenCommitGroup group, Capturer capturer, ApplySpace space) {
         this.space = space;
@@ -55,10 +62,10 @@ final class SealedGroup {
     }
 
     private PageChunk nextChunk() throws IOException, SQLException {
+        // Stop while the group can still fail, and before the Raft log has no space left for the key-value store. The
+        // checkpoint can use the space of the staged chunks, which are deleted by then.
         if (chunks > 0
-                && (space.isExhausted()
-                        || space.freeBytes()
-                                == 0)) { // stop before the Raft log has no space left for the key-value store
+                && (space.isExhausted() || space.freeBytes() <= walGrowth + Math.max(0, fileGrowth - stagedBytes))) {
             throw new SQLiteException(
                     "the disk became full while a large transaction was being replicated, and the transaction was rolled back; free disk space, or commit in smaller parts",
                     SQLiteErrorCode.SQLITE_FULL);
@@ -66,6 +73,7 @@ final class SealedGroup {
         PageCapture pages = capture == null ? capturer.capture(this) : capture;
         capture = pages;
         Bytes encoded = Bytes.wrap(pages.nextChunk());
+        stagedBytes += encoded.length();
         PageChunk.Commit commit = pages.isDone()
                 ? new PageChunk.Commit(
                         group.format() == GroupFormat.ALL_PAGES,

@@ -23,6 +23,12 @@ public record SqlTables(SqlExtensions extensions) implements Tables<SqlReader> {
         return SqliteDatabase.queryLong(connection, "PRAGMA schema_version") == 0;
     }
 
+    /** Returns false, because {@link WritableReplica} first checks that the disk has space for the checkpoint. */
+    @Override
+    public boolean checkpointsAtOpen() {
+        return false;
+    }
+
     @Override
     public void create(Connection connection) {}
 

@@ -86,6 +86,8 @@ public final class WritableReplica implements AutoCloseable {
         this.settings = settings;
         this.database = database;
         this.pages = pages;
+        this.checkpoints = new WalCheckpoints(pages, database.writer(), settings.space(), threads, failures);
+        checkpoints.recover();
         if (!settings.replicatesPages().getAsBoolean()) {
             CommitGroupTable.createIfBlank(database.writer());
         }
@@ -94,7 +96,7 @@ public final class WritableReplica implements AutoCloseable {
                 stamped != null ? stamped : CommitGroupTable.read(database.writer()),
                 stamped != null,
                 (long) pages.pageCount() * pages.pageBytes());
-        this.checkpoints = new WalCheckpoints(pages, database.writer(), threads, failures);
+
         SqlWriter.setTempDirectory(file, database.writer());
         this.connections = new WriteConnections(this::openWriter);
         this.legacy = new LegacyFormat(file, id, pages, this::openWriter);
@@ -121,6 +123,8 @@ public final class WritableReplica implements AutoCloseable {
         PageStore pages = null;
         boolean opened = false;
         try {
+            // The first read creates the WAL and the wal-index.
+            var unusedVersion = SqliteDatabase.queryLong(database.writer(), "PRAGMA schema_version");
             pages = PageStore.open(file, checksums);
             WritableReplica replica = new WritableReplica(file, id, settings, database, pages, threads, failures);
             opened = true;
@@ -144,7 +148,7 @@ public final class WritableReplica implements AutoCloseable {
             writer.limitStatements(() -> builder.format() == GroupFormat.STATEMENTS
                     ? Math.min(LegacyFormat.STATEMENT_NANOS_MAX, settings.statementNanosMax())
                     : settings.statementNanosMax());
-            writer.limitFile(new FileLimit(connection, settings.quota(), id, settings.space()));
+            writer.limitFile(new FileLimit(connection, settings.quota(), id, settings.space(), committed::bytes));
             // Allow temporary files of twice the database's size beyond the normal limit. A write needs a statement
             // journal, and CREATE INDEX sorts its whole table; both
             // must work even when the quota is reached.
@@ -418,7 +422,7 @@ public final class WritableReplica implements AutoCloseable {
         LegacyFormat.completeCopy(target);
     }
 
-    /** Closes the database after a disk error, without a checkpoint. */
+    /** Closes the database without a checkpoint, for example after a disk error. */
     public void abandon() {
         pages.stop();
         checkpoints.close();
@@ -435,6 +439,28 @@ public final class WritableReplica implements AutoCloseable {
 
     @Override
     public void close() {
+        if (pages.isStopped()) {
+            return;
+        }
+        boolean checkpointFits = false;
+        try {
+            checkpointFits = checkpoints.fits();
+            if (!checkpointFits) {
+                undo();
+                persist();
+            }
+        } catch (IOException e) {
+            throw new StorageException("cannot close " + file, e);
+        } finally {
+            if (checkpointFits) {
+                closeWithCheckpoint();
+            } else {
+                abandon();
+            }
+        }
+    }
+
+    private void closeWithCheckpoint() {
         pages.stop();
         checkpoints.close();
         try (pages;

@@ -159,6 +159,12 @@ public final class DiskSpace {
         return status.freeBytes() < limits.releaseReserveBytes() / 2;
     }
 
+    /** Returns whether the Raft log can still be written after another file has grown by {@code bytes}. Polls the disk. */
+    public boolean leavesSpaceForLog(long bytes) {
+        poll();
+        return status.freeBytes() - bytes >= limits.stopAllWritesBytes();
+    }
+
     private boolean hasSpaceFor(long growth) {
         long pendingBytes = WRITE_AMPLIFICATION * (inFlightBytes.get() + answered.get() + growth);
         return status.freeBytes() - missingBytes() - pendingBytes >= limits.growthBytes();

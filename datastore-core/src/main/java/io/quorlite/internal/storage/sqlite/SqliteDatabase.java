@@ -154,8 +154,10 @@ public final class SqliteDatabase<R> implements AutoCloseable {
                 statement.executeUpdate("PRAGMA synchronous = NORMAL");
                 statement.executeUpdate("PRAGMA wal_autocheckpoint = 0");
                 statement.execute("PRAGMA journal_size_limit = " + WAL_KEPT_BYTES);
-                // Checkpoint and sync what the previous process left in the WAL before building on it.
-                statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+                if (tables.checkpointsAtOpen()) {
+                    // Checkpoint and sync what the previous process left in the WAL before building on it.
+                    statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+                }
             }
             return connection;
         } catch (SQLException | RuntimeException e) {

@@ -16,6 +16,11 @@ public interface Tables<R> {
                 && SqliteDatabase.queryLong(connection, "SELECT count(*) FROM sqlite_schema") == 0;
     }
 
+    /** Returns whether opening the database checkpoints a leftover WAL. If not, the database's owner must make that WAL durable before using it. */
+    default boolean checkpointsAtOpen() {
+        return true;
+    }
+
     /** Creates the tables in a new database, within the open transaction. */
     void create(Connection connection) throws SQLException;
 

@@ -176,7 +176,7 @@ public final class WalSimulation {
         for (WalMember member : members) {
             PageUpdate update = member.pages.update(member.base(), capture.pageCount());
             for (byte[] chunk : chunks) {
-                update.add(chunk);
+                update.add(chunk, () -> {});
             }
             if (member == observed) {
                 check(member);
