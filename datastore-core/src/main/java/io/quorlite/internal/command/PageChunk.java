@@ -24,7 +24,7 @@ public record PageChunk(
     /**
      * The database states before and after a commit group.
      *
-     * @param converts whether this is the database's first page-replicated group. Such a group holds all pages, because the members' files may differ until then
+     * @param converts whether the group holds all pages, because the members' files may differ. Only a database's first page-replicated group does
      * @param base the database checksum before the group. If the group converts the database: a hash of the leader's rows, or 0 if members need not compare theirs
      * @param checksum the database checksum after the group
      * @param pageCount the size of the database after the group

@@ -22,7 +22,9 @@ public enum Feature {
     /** The leader executes every kind of membership request that a follower forwards. */
     FORWARDED_MEMBERSHIP_REQUESTS(0, 4),
     PREFIX_QUOTAS(0, 4),
-    ACTIVITY_REPORTS(0, 4);
+    ACTIVITY_REPORTS(0, 4),
+    /** The first commit group of a restored SQL database without a checksum carries only the changed pages. */
+    IN_PLACE_CONVERSION(0, 6);
 
     private final int major;
     private final int minor;

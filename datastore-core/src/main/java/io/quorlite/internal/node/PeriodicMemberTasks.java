@@ -13,6 +13,7 @@ import io.quorlite.internal.kv.write.AutoCompaction;
 import io.quorlite.internal.membership.RoleKeeper;
 import io.quorlite.internal.membership.VersionKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
+import io.quorlite.internal.sql.replication.ChecksumVote;
 import io.quorlite.internal.sql.replication.SqlRebuild;
 import io.quorlite.internal.sql.routing.LeaderSessions;
 import io.quorlite.internal.sql.storage.SqlScrub;
@@ -96,6 +97,7 @@ final class PeriodicMemberTasks {
         schedule.every(STALLED_DOWNLOADS_MILLIS, node.backups().calls()::closeStalledDownloads);
         schedule.every(STALLED_DOWNLOADS_MILLIS, sql.exports()::closeStalledDownloads);
         schedule.every(SqlScrub.TICK_MILLIS, sql.scrub()::tick);
+        schedule.every(ChecksumVote.TICK_MILLIS, sql.vote()::tick);
         schedule.every(SqlRebuild.TICK_MILLIS, sql.rebuild()::tick);
         schedule.every(AuthTokens.SWEEP_MILLIS, tokens::sweep);
         schedule.every(IDLE_SQL_MILLIS, sql.replicas()::closeIdle);

@@ -13,6 +13,7 @@ import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.sql.function.ApplicationExtensions;
 import io.quorlite.internal.sql.function.ExtensionLibrary;
+import io.quorlite.internal.sql.replication.ChecksumVote;
 import io.quorlite.internal.sql.replication.CommitGroupProposer;
 import io.quorlite.internal.sql.replication.SqlExports;
 import io.quorlite.internal.sql.replication.SqlLogDispatcher;
@@ -55,6 +56,7 @@ public record SqlParts(
         StoreSnapshots snapshots,
         SqlRebuild rebuild,
         SqlScrub scrub,
+        ChecksumVote vote,
         List<String> extensions) {
     static SqlParts of(
             DatastoreConfig config,
@@ -109,6 +111,7 @@ public record SqlParts(
                 new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
                 new SqlRebuild(config.name(), state, log.applied(), log.replication(), all, threads.sql()),
                 all.newScrub(),
+                new ChecksumVote(all, records, version, log.replication(), threads.sql(), environment.nanoClock()),
                 extensions.descriptions());
     }
 

@@ -19,6 +19,7 @@ import io.quorlite.internal.storage.directory.RestoreRevision;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.system.ChecksumReports;
 import io.quorlite.internal.system.DatabaseBackup;
 import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.mvcc.Bytes;
@@ -179,7 +180,9 @@ public final class Salvage {
         Map<Long, List<String>> tables = new HashMap<>();
         DurableFile.createDirectories(directory);
         for (long id : counted.keySet()) {
-            tables.put(id, List.copyOf(SqlSalvage.copy(DatabaseFiles.sqlDirectory(database), directory, id)));
+            Long reported = ChecksumReports.decode(state.records().list(ChecksumReports.prefixOf(id)))
+                    .leading();
+            tables.put(id, List.copyOf(SqlSalvage.copy(DatabaseFiles.sqlDirectory(database), directory, id, reported)));
         }
         List<Losses.Database> lost = new ArrayList<>();
         try (OfflineApplier applier = new OfflineApplier(directory, counted, Math.max(1, raft.lastIndex()))) {

@@ -3,18 +3,27 @@ package io.quorlite.datastore.releases;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.datastore.TestSqlClient.values;
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatabasesTest;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.HashResult;
+import io.quorlite.internal.salvage.Losses;
+import io.quorlite.internal.salvage.Salvage;
+import io.quorlite.internal.sql.pages.DatabaseHeader;
+import io.quorlite.internal.system.ChecksumReports;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +40,8 @@ class DirectoryOfVersion05Test {
     private static final long RESTORED_REVISION = 158_306_955_525L;
     private static final long STOPPED_REVISION = RESTORED_REVISION + 10;
     private static final String ITEMS = "SELECT substr(name, -5) || ' ' || length(name) FROM item ORDER BY rowid";
+
+    private static final long RESTORED_GROUPS = 1;
 
     @TempDir
     Path directory;
@@ -67,6 +78,55 @@ class DirectoryOfVersion05Test {
             assertThat(again.version().current()).isEqualTo(Release.THIS);
             assertThat(values(again, "written", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "early 5");
             assertThat(values(again, "unwritten", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "late 4");
+        }
+    }
+
+    @Test
+    void finalizingUpgradeGivesRestoredDatabasesChecksumsWithoutSendingTheirPages() throws Exception {
+        Fixtures.unzip("v5/stopped.zip", directory);
+        try (Datastore store = open()) {
+            get(store.finalizeUpgrade());
+            for (String name : store.databases().names()) {
+                await(
+                        "a conversion",
+                        () -> Objects.requireNonNull(DatastoreAccess.database(store, name))
+                                        .commitGroupCount()
+                                > RESTORED_GROUPS);
+            }
+            assertThat(Files.size(directory.resolve("db/sql/1.db-wal"))).isLessThan(100_000);
+        }
+        assertThat(DatabaseHeader.positionOf(directory.resolve("db/sql/1.db"))).isNotNull();
+    }
+
+    @Test
+    void reportedChecksumProtectsRestoredDatabaseUntilUpgradeIsFinalized(@TempDir Path salvaged) throws Exception {
+        Fixtures.unzip("v5/stopped.zip", directory);
+        try (Datastore store = open()) {
+            await(
+                    "the reports",
+                    () -> store.system().list(ChecksumReports.PREFIX).size() == 2);
+        }
+        Path file = directory.resolve("db/sql/1.db");
+        Files.writeString(
+                file,
+                Files.readString(file, StandardCharsets.ISO_8859_1).replaceFirst("bolt", "colt"),
+                StandardCharsets.ISO_8859_1);
+
+        try (Datastore store = open()) {
+            assertThatThrownBy(() -> values(store, "unwritten", ITEMS)).hasMessageContaining("corrupt");
+            assertThat(values(store, "written", ITEMS)).hasSize(2);
+        }
+        assertThat(new Salvage(directory).into(salvaged.resolve("new"), 42).databases())
+                .map(Losses.Database::name)
+                .containsExactly("unwritten");
+    }
+
+    /** {@code golden/v6/README.md} describes the fixture. */
+    @Test
+    void replaysConversionInPlace() throws Exception {
+        Fixtures.unzip("v6/converted.zip", directory);
+        try (Datastore store = open()) {
+            assertThat(values(store, "written", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "first 5");
         }
     }
 

@@ -12,6 +12,15 @@ package io.quorlite.internal.sql.common;
 public record CommitGroupPosition(long sequence, long hash, long appliedIndex, long appliedTerm) {
     public static final CommitGroupPosition START = new CommitGroupPosition(0, 0, 0, 0);
 
+    /** Returns whether the database has its content from a backup, and has applied no commit group since. */
+    public boolean isRestored() {
+        return sequence > 0 && appliedIndex == 0;
+    }
+
+    public CommitGroupPosition withHash(long newHash) {
+        return new CommitGroupPosition(sequence, newHash, appliedIndex, appliedTerm);
+    }
+
     public CommitGroupPosition next(long newHash, long index, long term) {
         return new CommitGroupPosition(sequence + 1, newHash, index, term);
     }

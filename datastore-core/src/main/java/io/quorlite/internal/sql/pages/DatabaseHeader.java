@@ -33,6 +33,7 @@ public final class DatabaseHeader {
     private static final int WRITE_VERSION_AT = 18;
     private static final int READ_VERSION_AT = 19;
     private static final byte WAL_VERSION = 2;
+    private static final int CHANGE_COUNTER_AT = 24;
     private static final int SCHEMA_COOKIE_AT = 40;
     private static final int STAMP_AT = 72;
     private static final int STAMP_BYTES = 20;
@@ -111,6 +112,16 @@ public final class DatabaseHeader {
         ByteBuffer.wrap(header).putInt(SCHEMA_COOKIE_AT, replacedCookie == 0 ? SCHEMA_VERSION_MIN : replacedCookie + 1);
     }
 
+    static boolean hasStamp(byte[] header) {
+        return !Arrays.equals(header, STAMP_AT, STAMP_AT + STAMP_BYTES, new byte[STAMP_BYTES], 0, STAMP_BYTES);
+    }
+
+    /** Clears the fields that SQLite sets when it copies a file or switches it to WAL mode: two change counters, the schema version and its own version. */
+    static void clearLocalFields(byte[] header) {
+        ByteBuffer.wrap(header).putInt(CHANGE_COUNTER_AT, 0).putInt(SCHEMA_COOKIE_AT, 0);
+        Arrays.fill(header, STAMP_AT + STAMP_BYTES, BYTES, (byte) 0);
+    }
+
     static void clearStamp(byte[] header) {
         Arrays.fill(header, STAMP_AT, STAMP_AT + STAMP_BYTES, (byte) 0);
     }
@@ -124,7 +135,7 @@ public final class DatabaseHeader {
 
     /** Returns the stamp in a database's first page, or null if there is none. */
     public static @Nullable CommitGroupPosition position(byte[] header) {
-        if (Arrays.equals(header, STAMP_AT, STAMP_AT + STAMP_BYTES, new byte[STAMP_BYTES], 0, STAMP_BYTES)) {
+        if (!hasStamp(header)) {
             return null;
         }
         if (get(header, CRC_AT, Short.BYTES) != crc(header)) {

@@ -90,6 +90,13 @@ public final class PageChecksums {
         }
     }
 
+    /** Returns the result of {@link PageStore#computeChecksum} for a file that is not open and has no WAL. */
+    public static long ofBase(Path file) throws IOException {
+        try (FileImage image = FileImage.open(file, DatabaseCopies.length(file))) {
+            return ofPages(new BaseImage(image), image.pageBytes(), () -> {});
+        }
+    }
+
     static long ofPages(PageImage image, int pageBytes, Runnable step) throws IOException {
         byte[] content = new byte[pageBytes];
         long sum = 0;
@@ -124,7 +131,8 @@ public final class PageChecksums {
         return checksum() == position.hash() && pageCount == pages;
     }
 
-    static void requireEqual(long found, long expected) {
+    /** Throws {@link CorruptDatabaseException} if two database checksums differ. */
+    public static void requireEqual(long found, long expected) {
         if (found != expected) {
             throw new CorruptDatabaseException("the database's pages have the checksum " + Long.toHexString(found)
                     + ", but should have " + Long.toHexString(expected));

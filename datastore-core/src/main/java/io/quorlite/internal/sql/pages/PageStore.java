@@ -238,7 +238,7 @@ public final class PageStore implements Closeable {
             throw new IOException(
                     "SQLite restarted the WAL during a replicated transaction; no other program may open the database file");
         }
-        Version old = version(before);
+        PageImage old = new BaseImage(version(before));
         return new PageCapture(
                 old, checksumsAt(base, old), version(after), writtenPages(before.frames(), after.frames()), pageBytes);
     }
@@ -291,16 +291,16 @@ public final class PageStore implements Closeable {
     }
 
     /** Returns the page checksums of the committed version. Reads the whole database if they are not known. */
-    private PageChecksums checksumsAt(@Nullable CommitGroupPosition base, Version current) throws IOException {
+    private PageChecksums checksumsAt(@Nullable CommitGroupPosition base, PageImage current) throws IOException {
         if (base == null) {
             return new PageChecksums();
         }
         checksums.building.lock();
         try {
-            if (!checksums.describes(base, current.pageCount)) {
-                checksums.resize(current.pageCount);
+            if (!checksums.describes(base, current.pageCount())) {
+                checksums.resize(current.pageCount());
                 byte[] content = new byte[pageBytes];
-                for (int page = 1; page <= current.pageCount; page++) {
+                for (int page = 1; page <= current.pageCount(); page++) {
                     current.readUnstamped(page, content);
                     checksums.set(page, PageChecksums.crc(content));
                 }
@@ -310,6 +310,17 @@ public final class PageStore implements Closeable {
             checksums.building.unlock();
         }
         return checksums;
+    }
+
+    /** Reads all committed pages, and returns their checksum; see {@link BaseImage}. Postpones checkpoints. May be called from any thread. */
+    public long computeChecksum() throws IOException {
+        checkpointing.readLock().lock();
+        try {
+            requireRunning();
+            return PageChecksums.ofPages(new BaseImage(committedVersion()), pageBytes, this::requireRunning);
+        } finally {
+            checkpointing.readLock().unlock();
+        }
     }
 
     /** Verifies the next committed pages; see {@link PageScrub#slice}. Must not overlap an update or a checkpoint. */
@@ -325,7 +336,7 @@ public final class PageStore implements Closeable {
      */
     public PageUpdate update(@Nullable CommitGroupPosition base, int pageCount) throws IOException {
         WalState state = control();
-        Version before = version(state);
+        PageImage before = new BaseImage(version(state));
         if (base == null) {
             checksums.resize(0);
         } else {

@@ -102,7 +102,7 @@ public final class DatabaseCatalog {
                         named.name(),
                         database.bytes(),
                         open.lag(database),
-                        database.needsSnapshot(),
+                        database.needsSnapshot() || database.restored().isDenied(),
                         database.isPaused()));
             }
         }

@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.pages.PageScrub;
@@ -34,6 +35,7 @@ final class OnDemandDatabase {
     private final Runnable beforeOpen;
     private final Runnable onWalTooLarge;
     private final PageChecksums checksums = new PageChecksums();
+    private final RestoredReplica restored;
     private volatile long committedBytes;
 
     // guarded by this
@@ -73,6 +75,18 @@ final class OnDemandDatabase {
         this.unused = unused;
         this.beforeOpen = beforeOpen;
         this.onWalTooLarge = onWalTooLarge;
+        this.restored = new RestoredReplica(this, environment);
+    }
+
+    RestoredReplica restored() {
+        return restored;
+    }
+
+    /** Waits until the members have verified a small replica that has no checksum. As with the scrub, reads of a large one do not wait. */
+    void awaitVerified() throws SqlFailure {
+        if (committedBytes <= VERIFIED_AT_OPEN_BYTES) {
+            restored.awaitVote();
+        }
     }
 
     Path path() {
@@ -97,6 +111,9 @@ final class OnDemandDatabase {
         CommitGroupPosition found;
         try {
             found = SqlFile.position(path);
+            if (found != null) {
+                restored.setLacksChecksum(found.isRestored() && DatabaseHeader.positionOf(path) == null);
+            }
         } catch (IOException | StorageException e) {
             found = null; // fall back to a normal open, which reports the cause and may recover the file
         }
@@ -144,11 +161,18 @@ final class OnDemandDatabase {
         }
         OpenDatabase opened;
         try {
-            opened = LargeStack.call(() -> OpenDatabase.open(path, id, environment, quota, checksums, health));
+            opened = LargeStack.call(
+                    () -> OpenDatabase.open(path, id, environment, quota, checksums, restored::permit, health));
         } catch (IOException e) {
             throw new StorageException("cannot open " + path, e);
         }
-        opened.replica().setListeners(bytes -> committedBytes = bytes, onWalTooLarge);
+        opened.replica()
+                .setListeners(
+                        bytes -> {
+                            committedBytes = bytes;
+                            restored.setLacksChecksum(opened.replica().isRestoredWithoutChecksum());
+                        },
+                        onWalTooLarge);
         if (opened.position().sequence() < position.sequence()) {
             health.markIncomplete("has applied only " + opened.position().sequence() + " of " + position.sequence()
                     + " commit groups (batches of transactions)");

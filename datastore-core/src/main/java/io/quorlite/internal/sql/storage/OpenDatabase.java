@@ -5,6 +5,7 @@ import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.statement.SqlReaders;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
+import io.quorlite.internal.sql.write.ConversionPermit;
 import io.quorlite.internal.sql.write.LeaderTransactions;
 import io.quorlite.internal.sql.write.ReplicaSettings;
 import io.quorlite.internal.sql.write.WritableReplica;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -46,6 +48,7 @@ public record OpenDatabase(
             Environment environment,
             SqlQuota quota,
             PageChecksums checksums,
+            Supplier<ConversionPermit> permit,
             Consumer<Throwable> failures)
             throws IOException {
         ReplicaSettings settings = new ReplicaSettings(
@@ -53,7 +56,8 @@ public record OpenDatabase(
                 environment.extensions(),
                 environment.statementNanosMax(),
                 quota,
-                environment.applySpace());
+                environment.applySpace(),
+                permit);
         WritableReplica replica;
         try {
             replica = WritableReplica.open(file, id, settings, checksums, environment.threads(), failures);

@@ -210,6 +210,10 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return changes;
     }
 
+    public RestoredReplica restored() {
+        return file.restored();
+    }
+
     OnDemandDatabase file() {
         return file;
     }
@@ -272,8 +276,14 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         ReadBarrier healthChecking = new HealthCheckingBarrier(
                 health,
                 barrier,
-                () -> awaitApplied(servingFrom),
-                () -> file.awaitLeading(aboutToLead, environment.outcomeNanosMax()));
+                () -> {
+                    file.awaitVerified();
+                    awaitApplied(servingFrom);
+                },
+                () -> {
+                    restored().awaitVote();
+                    file.awaitLeading(aboutToLead, environment.outcomeNanosMax());
+                });
         return new TransactionRunner(
                 parts.readers(), parts.leader(), healthChecking, environment.millis(), environment.seeds());
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -57,6 +58,7 @@ public final class SqlDatabases implements AutoCloseable {
     private final DatabaseDirectory directory;
     private final Environment environment;
     private final Map<Long, SqlDatabase> databases = new ConcurrentSkipListMap<>();
+    private final Set<Long> installed = ConcurrentHashMap.newKeySet();
     private final DroppedDatabases dropped;
     private final DispatchedIndex dispatched = new DispatchedIndex();
     private final SqlQuota quota = new SqlQuota(databases.values());
@@ -80,6 +82,18 @@ public final class SqlDatabases implements AutoCloseable {
     /** Returns the database with this id, or null if there is none. */
     public @Nullable SqlDatabase get(long id) {
         return databases.get(id);
+    }
+
+    /** Returns the databases that an earlier release restored, and that have no checksum yet. Does not block. */
+    public List<SqlDatabase> lackingChecksums() {
+        return databases.values().stream()
+                .filter(database -> database.restored().lacksChecksum())
+                .toList();
+    }
+
+    /** Returns whether a database's file has come from another member since this member started. */
+    public boolean isFromSnapshot(long id) {
+        return installed.contains(id);
     }
 
     /** Returns the number of log entries by which a database lags behind this member. May be called from any thread. */
@@ -185,6 +199,7 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     private void remove(long id) {
+        installed.remove(id);
         SqlDatabase removed = databases.remove(id);
         if (removed != null) {
             dropped.add(id, () -> delete(id, removed));
@@ -225,6 +240,7 @@ public final class SqlDatabases implements AutoCloseable {
             }
             dropped.await(copy.getKey());
             directory.create();
+            installed.add(copy.getKey());
             DatabaseFiles.replace(copy.getValue(), directory.file(copy.getKey()));
         }
     }
@@ -278,6 +294,7 @@ public final class SqlDatabases implements AutoCloseable {
         requireBacklogComplete(old, copyIndex);
         old.closeForReplacement();
         if (copy != null) {
+            installed.add(id);
             DatabaseFiles.replace(copy, directory.file(id));
         }
         SqlDatabase renewed = old.successor(dispatched);

@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.storage;
 import io.quorlite.internal.sql.legacy.CommitGroupTable;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.FlippedBit;
+import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Copies the newest intact version of each of a stopped member's SQL databases. Only reads the member's files. Stateless. */
@@ -48,8 +50,9 @@ public final class SqlSalvage {
 
     /** Copies a database from one directory to another, if a version with a commit group passes verification.
      *
+     * @param reported the checksum that the members have reported for a restored database without a stamp; null if there is none
      * @return the tables that any readable schema of the database names */
-    public static SortedSet<String> copy(Path from, Path to, long id) throws IOException {
+    public static SortedSet<String> copy(Path from, Path to, long id, @Nullable Long reported) throws IOException {
         Path file = DatabaseFiles.sqlFile(from, id);
         Path target = DatabaseFiles.sqlFile(to, id);
         Path attempt = DatabaseFiles.sibling(target, ".copy");
@@ -65,7 +68,7 @@ public final class SqlSalvage {
                     FlippedBit.correct(image, attempt);
                     LargeStack.run(() -> addTables(attempt, tables));
                     long groups = verifiedGroups(attempt, image);
-                    if (groups > best) {
+                    if (groups > best && hasChecksum(attempt, reported)) {
                         best = groups;
                         DatabaseFiles.replace(attempt, target);
                     }
@@ -74,6 +77,10 @@ public final class SqlSalvage {
         }
         Files.deleteIfExists(attempt);
         return tables;
+    }
+
+    private static boolean hasChecksum(Path copy, @Nullable Long reported) throws IOException {
+        return reported == null || DatabaseHeader.positionOf(copy) != null || PageChecksums.ofBase(copy) == reported;
     }
 
     /** Returns the number of commit groups in the copy of {@code image}, or 0 if the copy is corrupt. */

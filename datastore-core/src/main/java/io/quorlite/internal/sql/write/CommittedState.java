@@ -23,6 +23,11 @@ final class CommittedState {
         return pageFormat;
     }
 
+    /** Returns whether the database still is as release 0.5 or earlier restored it. */
+    boolean isRestoredWithoutChecksum() {
+        return !pageFormat && position.isRestored();
+    }
+
     /** Returns the total size of all pages. */
     long bytes() {
         return bytes;

@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.legacy.LegacyFormat;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageCapture;
+import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.jdbc.session.internal.LargeStack;
@@ -111,14 +112,37 @@ final class GroupBuilder {
 
     private PageCapture capture(SealedGroup group) throws IOException, SQLException {
         boolean replaces = group.group().replacement() != null;
-        boolean allPages = group.group().format() == GroupFormat.ALL_PAGES;
-        if (allPages && !replaces && committed.position().sequence() > 0) {
-            requireSpaceToConvert();
-        }
-        PageCapture capture = captureChanges(group);
-        group.walGrowth = allPages || replaces ? pages.walGrowth(capture.pageCount()) : 0;
+        CommitGroupPosition base =
+                committed.hasPageFormat() ? committed.position() : replaces ? null : conversionBase();
+        group.allPages = base == null;
+        PageCapture capture = captureChanges(group, base);
+        group.walGrowth = group.allPages || replaces ? pages.walGrowth(capture.pageCount()) : 0;
         group.fileGrowth = Math.max(0, (long) capture.pageCount() * pages.pageBytes() - committed.bytes());
         return capture;
+    }
+
+    /** Returns the position on which all members can apply the database's first page-replicated group, or null if that group must carry all pages. */
+    private @Nullable CommitGroupPosition conversionBase() throws IOException, SQLException {
+        if (!committed.isRestoredWithoutChecksum()) {
+            if (committed.position().sequence() > 0) {
+                requireSpaceToConvert();
+            }
+            return null;
+        }
+        ConversionPermit permit = settings.permit().get();
+        if (!permit.isGranted()) {
+            throw new SQLiteException(
+                    permit.obstacle(),
+                    permit.kind() == ConversionPermit.Kind.UNCHECKED
+                            ? SQLiteErrorCode.SQLITE_BUSY
+                            : SQLiteErrorCode.SQLITE_READONLY);
+        }
+        if (permit.kind() == ConversionPermit.Kind.IN_PLACE) {
+            return committed.position().withHash(permit.checksum()); // the capture verifies the pages
+        }
+        requireSpaceToConvert();
+        PageChecksums.requireEqual(pages.computeChecksum(), permit.checksum());
+        return null;
     }
 
     private void requireSpaceToConvert() throws SQLException {
@@ -133,10 +157,11 @@ final class GroupBuilder {
         }
     }
 
-    private PageCapture captureChanges(SealedGroup group) throws IOException, SQLException {
+    private PageCapture captureChanges(SealedGroup group, @Nullable CommitGroupPosition base)
+            throws IOException, SQLException {
         SqlWriter writer = connections.active();
         CommitGroupPosition position = committed.position();
-        CommitGroupPosition base = committed.hasPageFormat() ? position : null;
+
         group.base = base != null ? base.hash() : legacy.contentHash(position);
         FileImage replacement = group.group().replacement();
         if (replacement != null) {
@@ -161,7 +186,7 @@ final class GroupBuilder {
 
     private PageCapture commitHidden(SqlWriter writer, @Nullable CommitGroupPosition base)
             throws IOException, SQLException {
-        if (base == null) {
+        if (!committed.hasPageFormat()) {
             legacy.dropPositionTable(writer);
             LargeStack.run(() -> raiseSchemaVersion(writer));
         }

@@ -304,6 +304,11 @@ public final class LeaderTransaction implements StatementExecutor {
         changed = true;
     }
 
+    /** Makes the commit of this transaction replicate a group, even if no statement has changed anything. */
+    void markChanged() {
+        changed = true;
+    }
+
     private SqlResult query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SQLException, SqlFailure {
         writer.restoreSessionState(traits.readsSessionState() ? sessionState : null);

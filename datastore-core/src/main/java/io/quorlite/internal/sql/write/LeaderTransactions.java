@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.WriteRejection;
@@ -12,6 +13,7 @@ import io.quorlite.internal.sql.statement.StatementTraits;
 import io.quorlite.internal.sql.write.ScheduledTransaction.Call;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.internal.LargeStack;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -323,6 +325,26 @@ public final class LeaderTransactions {
                     end(scheduled, transaction, true);
                     return true;
                 });
+        gate.awaitEnd(scheduled);
+    }
+
+    /**
+     * Replicates a transaction without statements, which converts a database of an earlier format, and waits until it is committed.
+     *
+     * @param seed a random number that identifies the commit group
+     */
+    public void commitEmpty(long seed) throws SqlFailure {
+        ScheduledTransaction scheduled = newTransaction(
+                new TransactionTranscript(seed, new SessionState(0, 0)),
+                new ScheduledTransaction.Settings(
+                        new DedicatedConnection(), () -> {}, ScheduledTransaction.NO_SEQUENCE, false, false, false));
+        LargeStack.run(() -> calls.run(scheduled, Call.LAST_STATEMENT, null, transaction -> {
+            scheduler.openGroup().makeExclusive();
+            requireWriteAllowed(true, false);
+            transaction.markChanged();
+            end(scheduled, transaction, true);
+            return true;
+        }));
         gate.awaitEnd(scheduled);
     }
 

@@ -41,7 +41,9 @@ final class PageApplier {
     void apply(PageChunk last, Chunks earlierChunks, boolean isOwn, long index) throws IOException, SQLException {
         PageChunk.Commit commit = Objects.requireNonNull(last.commit());
         CommitGroupPosition position = committed.position();
-        if (!commit.converts() && (!committed.hasPageFormat() || commit.base() != position.hash())) {
+        // For a file without a stamp, the update compares all pages with the group's base.
+        boolean fits = committed.hasPageFormat() ? commit.base() == position.hash() : position.isRestored();
+        if (!commit.converts() && !fits) {
             throw diverged(last);
         }
         if (!isOwn) { // the member that built the group checked the space before each chunk
@@ -54,7 +56,8 @@ final class PageApplier {
             }
         }
         CommitGroupPosition reached = position.next(commit.checksum(), index, 0);
-        PageUpdate update = pages.update(commit.converts() ? null : position, commit.pageCount());
+        PageUpdate update =
+                pages.update(commit.converts() ? null : position.withHash(commit.base()), commit.pageCount());
         PageUpdate.Guard guard = new WalGuard();
         for (byte[] chunk = earlierChunks.next(); chunk != null; chunk = earlierChunks.next()) {
             update.add(chunk, guard);

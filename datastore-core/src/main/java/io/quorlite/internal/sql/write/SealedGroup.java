@@ -35,6 +35,9 @@ final class SealedGroup {
      */
     @Nullable SqliteError commitError;
 
+    /** The value of {@link PageChunk.Commit#converts}. */
+    boolean allPages;
+
     /** The value of {@link PageChunk.Commit#base}. */
     long base;
 
@@ -75,12 +78,7 @@ final class SealedGroup {
         Bytes encoded = Bytes.wrap(pages.nextChunk());
         stagedBytes += encoded.length();
         PageChunk.Commit commit = pages.isDone()
-                ? new PageChunk.Commit(
-                        group.format() == GroupFormat.ALL_PAGES,
-                        pages.changesSchema(),
-                        base,
-                        pages.checksum(),
-                        pages.pageCount())
+                ? new PageChunk.Commit(allPages, pages.changesSchema(), base, pages.checksum(), pages.pageCount())
                 : null;
         return new PageChunk(group.database(), group.base().sequence() + 1, group.id(), chunks++, encoded, commit);
     }

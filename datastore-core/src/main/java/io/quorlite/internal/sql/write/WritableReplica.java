@@ -194,6 +194,16 @@ public final class WritableReplica implements AutoCloseable {
         return connections.active();
     }
 
+    /** Returns whether the database still is as release 0.5 or earlier restored it. May be called from any thread. */
+    public boolean isRestoredWithoutChecksum() {
+        return committed.isRestoredWithoutChecksum();
+    }
+
+    /** Reads all committed pages, and returns their checksum. May be called from any thread. */
+    public long computeChecksum() throws IOException {
+        return pages.computeChecksum();
+    }
+
     public WriterFlags flags() {
         return flags;
     }

@@ -39,7 +39,12 @@ public final class Replicas {
 
     static WritableReplica open(Path file, BooleanSupplier replicatesPages, ApplySpace space) throws IOException {
         ReplicaSettings settings = new ReplicaSettings(
-                replicatesPages, SqlExtensions.NONE, TimeUnit.SECONDS.toNanos(30), new SqlQuota(List.of()), space);
+                replicatesPages,
+                SqlExtensions.NONE,
+                TimeUnit.SECONDS.toNanos(30),
+                new SqlQuota(List.of()),
+                space,
+                () -> ConversionPermit.UNCHECKED);
         return WritableReplica.open(
                 file, 1, settings, new PageChecksums(), InMemoryMember.THREADS, InMemoryMember::fail);
     }
