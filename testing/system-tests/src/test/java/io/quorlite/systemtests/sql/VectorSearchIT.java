@@ -36,11 +36,11 @@ class VectorSearchIT {
 
     private final Set<Integer> committed = new ConcurrentSkipListSet<>();
 
-    private static String setting() throws IOException {
+    static Path library() throws IOException {
         assumeTrue(Framework.DJANGO.isInstalled(), "no sqlite-vec; run .ci/install-sql-frameworks python");
         try (Stream<Path> files = Files.find(
                 Framework.INSTALLED.resolve("venv/lib"), 4, (file, attributes) -> file.endsWith("vec0.so"))) {
-            return "storage.sqlExtensions=" + files.findFirst().orElseThrow();
+            return files.findFirst().orElseThrow();
         }
     }
 
@@ -78,7 +78,7 @@ class VectorSearchIT {
 
     @Test
     void findsExactlyTheCommittedVectorsAfterRollbacksAFailoverAndRestores() throws Exception {
-        String setting = setting();
+        String setting = "storage.sqlExtensions=" + library();
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode first = cluster.node(1);
             first.init();
