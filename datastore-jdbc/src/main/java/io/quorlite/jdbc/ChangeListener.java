@@ -7,6 +7,7 @@ import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.internal.ChangePoll;
+import io.quorlite.jdbc.session.internal.CreatingSource;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class ChangeListener implements AutoCloseable {
     private final Set<String> tables;
     private volatile @Nullable Session session;
     private volatile boolean closed;
+    private boolean hasConnected;
 
     ChangeListener(SessionSource database, List<String> tables) {
         this.database = database;
@@ -37,7 +39,7 @@ public final class ChangeListener implements AutoCloseable {
      *
      * @return null if nothing has changed within {@code timeout}
      * @throws SQLException if the listener is closed, its permission is revoked, the database was dropped or replaced, or the member is unreachable or has no
-     *     quorum. The next call connects again
+     *     quorum. The next call connects again, but does not recreate a dropped database
      */
     public @Nullable ChangeNotification next(Duration timeout) throws SQLException {
         long startNanos = System.nanoTime();
@@ -59,7 +61,10 @@ public final class ChangeListener implements AutoCloseable {
     private Session connect() throws SessionException {
         Session open = session;
         if (open == null && !closed) {
-            open = database.open();
+            open = hasConnected && database instanceof CreatingSource creating
+                    ? creating.openExisting()
+                    : database.open();
+            hasConnected = true;
             open.giveUpAfter(NETWORK_TIMEOUT_MILLIS);
             session = open;
         }

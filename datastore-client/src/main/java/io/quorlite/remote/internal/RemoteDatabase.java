@@ -3,7 +3,7 @@ package io.quorlite.remote.internal;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.internal.CreatingSource;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
 import io.quorlite.jdbc.session.internal.remote.RemoteSession;
 import io.quorlite.remote.internal.wire.GrpcConnection;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the URL lists it, and otherwise to the first member that accepts the session. A session never moves to another
  * member, because it has state there, such as cursors and {@code last_insert_rowid()}. Thread-safe.
  */
-public final class RemoteDatabase implements SessionSource {
+public final class RemoteDatabase implements CreatingSource {
     private static final String TOKEN = "token";
 
     /**
@@ -118,6 +118,15 @@ public final class RemoteDatabase implements SessionSource {
      */
     @Override
     public Session open() throws SessionException {
+        return open(options.create());
+    }
+
+    @Override
+    public Session openExisting() throws SessionException {
+        return open(false);
+    }
+
+    private Session open(boolean create) throws SessionException {
         List<String> reasons = new ArrayList<>();
         List<Member> order = new ArrayList<>(members);
         Collections.rotate(order, -preferredMember);
@@ -128,7 +137,7 @@ public final class RemoteDatabase implements SessionSource {
                 GrpcSqlTransport stream = connect(member, options.connectMillis());
                 if (search && stream.isFollower()) {
                     search = false;
-                    Session onLeader = openOnLeader(order.subList(i + 1, order.size()));
+                    Session onLeader = openOnLeader(create, order.subList(i + 1, order.size()));
                     if (onLeader != null) {
                         stream.close();
                         return onLeader;
@@ -138,7 +147,7 @@ public final class RemoteDatabase implements SessionSource {
                         throw new SessionException(Condition.CANCELLED, "interrupted while looking for the leader");
                     }
                 }
-                return open(member, stream);
+                return open(member, stream, create);
             } catch (SessionException e) {
                 if (!e.is(Condition.UNREACHABLE)) {
                     throw e; // the other members would return the same error
@@ -153,7 +162,7 @@ public final class RemoteDatabase implements SessionSource {
      * Opens a session on the candidate that is the leader. Returns null if no candidate is the leader, if the leader
      * rejects the session, or if the thread is interrupted.
      */
-    private @Nullable Session openOnLeader(List<Member> candidates) {
+    private @Nullable Session openOnLeader(boolean create, List<Member> candidates) {
         for (Member member : candidates) {
             if (Thread.currentThread().isInterrupted()) {
                 return null;
@@ -161,7 +170,7 @@ public final class RemoteDatabase implements SessionSource {
             try {
                 GrpcSqlTransport stream = connect(member, options.connectMillis() / SEARCH_TIMEOUT_DIVISOR);
                 if (stream.isLeader()) {
-                    return open(member, stream);
+                    return open(member, stream, create);
                 }
                 stream.close();
             } catch (SessionException e) {
@@ -228,8 +237,8 @@ public final class RemoteDatabase implements SessionSource {
         }
     }
 
-    private Session open(Member member, GrpcSqlTransport transport) throws SessionException {
-        RemoteSession session = new RemoteSession(transport, database, options.create());
+    private Session open(Member member, GrpcSqlTransport transport, boolean create) throws SessionException {
+        RemoteSession session = new RemoteSession(transport, database, create);
         boolean opened = false;
         try {
             session.describe(""); // this first call creates the database, or fails if the database is missing

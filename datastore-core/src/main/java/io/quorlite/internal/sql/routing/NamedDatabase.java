@@ -6,7 +6,7 @@ import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.internal.CreatingSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
  * A session source that looks up a database by name for each session, since it may be dropped and recreated.
  * Thread-safe.
  */
-final class NamedDatabase implements SessionSource {
+final class NamedDatabase implements CreatingSource {
     private final DatabaseCatalog catalog;
     private final DatabaseSessions sessions;
     private final String name;
@@ -39,6 +39,11 @@ final class NamedDatabase implements SessionSource {
             database = findOrCreate();
         }
         return sessions.session(database);
+    }
+
+    @Override
+    public Session openExisting() throws SessionException {
+        return new NamedDatabase(catalog, sessions, name, false).open();
     }
 
     private SqlDatabase findOrCreate() throws SessionException {
