@@ -31,7 +31,7 @@ import java.util.Objects;
  * A JDBC connection of the {@code sql} command to one of the cluster's SQL databases. It uses the Unix socket or the
  * client port of the selected node.
  */
-public record ClusterDatabase(java.sql.Connection connection) implements Database {
+public final class ClusterDatabase implements Database {
     /**
      * The default timeout for connecting to the node and for admin API calls. The JDBC driver's default of 5 seconds is
      * too short: the {@code sql} command runs at a low CPU priority, so on a busy host merely loading the driver's
@@ -48,6 +48,31 @@ public record ClusterDatabase(java.sql.Connection connection) implements Databas
      */
     private static final long TRANSACTION_BYTES_MAX = 16 << 10;
 
+    /** A factory of connections to an existing database. */
+    interface Reconnector {
+        java.sql.Connection connect() throws SQLException;
+    }
+
+    private final Reconnector reconnector;
+    private volatile java.sql.Connection connection;
+
+    ClusterDatabase(java.sql.Connection connection, Reconnector reconnector) {
+        this.connection = connection;
+        this.reconnector = reconnector;
+    }
+
+    @Override
+    public java.sql.Connection connection() {
+        return connection;
+    }
+
+    @Override
+    public void reconnect() throws SQLException {
+        java.sql.Connection lost = connection;
+        connection = reconnector.connect();
+        lost.close();
+    }
+
     /**
      * Connects to a database.
      *
@@ -55,7 +80,9 @@ public record ClusterDatabase(java.sql.Connection connection) implements Databas
      */
     static ClusterDatabase open(AgentCommand command, String name, boolean create) {
         try {
-            return new ClusterDatabase(source(command, name, create).getConnection());
+            return new ClusterDatabase(
+                    source(command, name, create).getConnection(),
+                    () -> source(command, name, false).getConnection());
         } catch (SQLException e) {
             AgentException error = SqlErrors.of(e);
             if (create || !"3D000".equals(e.getSQLState())) {

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Queries a database's tables, views and columns. */
@@ -15,9 +16,13 @@ final class Catalog {
     private static final String ALL = "(SELECT type, name, tbl_name, sql FROM sqlite_schema"
             + " UNION ALL SELECT type, name, tbl_name, sql FROM sqlite_temp_schema)";
 
-    private final Connection connection;
+    private final Supplier<Connection> connection;
 
     Catalog(Connection connection) {
+        this(() -> connection);
+    }
+
+    Catalog(Supplier<Connection> connection) {
         this.connection = connection;
     }
 
@@ -38,7 +43,7 @@ final class Catalog {
     }
 
     List<String> columns(String table) throws SQLException {
-        try (Statement statement = connection.createStatement();
+        try (Statement statement = connection.get().createStatement();
                 ResultSet none = statement.executeQuery("SELECT * FROM " + Names.quoted(table) + " LIMIT 0")) {
             return names(none.getMetaData());
         }
@@ -83,7 +88,7 @@ final class Catalog {
 
     /** Runs a query, and returns the values of its first column. */
     List<String> texts(String sql, @Nullable String... parameters) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        try (PreparedStatement statement = connection.get().prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 statement.setString(i + 1, parameters[i]);
             }

@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  * etcd keys. Not thread-safe, except for {@link #cancel}.
  */
 public interface Database extends AutoCloseable {
+    /** Returns the current connection, which {@link #reconnect} replaces. */
     Connection connection();
+
+    /** Replaces a lost connection. Never creates the database. The default suits a local database, which cannot lose its connection. */
+    default void reconnect() throws SQLException {}
 
     /**
      * Lets the database load the tables that the next SQL statement uses. The shell calls this before each statement,

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL shell's commands that start with a dot, such as {@code .tables}: the built-in ones and those that the
@@ -19,14 +20,14 @@ final class DotCommands {
 
     private final List<DotCommand> commands = new ArrayList<>();
     private final Catalog catalog;
-    private final CsvImport csvImport;
+    private volatile @Nullable CsvImport csvImport; // the latest import
     private ShellSettings settings;
     private boolean quitRequested;
 
     /** @param shellCommands the commands that need the shell's input or output */
     DotCommands(Database database, ShellSettings settings, List<DotCommand> shellCommands) {
-        this.catalog = new Catalog(database.connection());
-        this.csvImport = new CsvImport(database.connection(), database.transactionBytesMax());
+        this.catalog = new Catalog(database::connection);
+
         this.settings = settings;
         add("help", "", "lists these commands", arguments -> help());
         add("tables", "", "lists tables and views", arguments -> String.join("\n", catalog.tables()));
@@ -34,7 +35,11 @@ final class DotCommands {
         add("mode", "[MODE]", "sets the output format: table, csv, json or line", this::mode);
         add("headers", "on|off", "shows or hides column names", this::headers);
         add("width", "N", "truncates table cells to N characters; 0 for no limit", this::width);
-        add("import", "FILE TABLE", "imports a CSV file; .import alone lists its options", csvImport::run);
+        add("import", "FILE TABLE", "imports a CSV file; .import alone lists its options", arguments -> {
+            CsvImport begun = new CsvImport(database.connection(), database.transactionBytesMax());
+            csvImport = begun;
+            return begun.run(arguments);
+        });
         commands.addAll(shellCommands);
         commands.addAll(database.commands());
         add("quit", "", "exits the shell (or press Ctrl-D)", arguments -> {
@@ -45,7 +50,10 @@ final class DotCommands {
 
     /** Cancels a running {@code .import} command. May be called from any thread. */
     void cancel() {
-        csvImport.cancel();
+        CsvImport latest = csvImport;
+        if (latest != null) {
+            latest.cancel();
+        }
     }
 
     private void add(String name, String arguments, String description, DotCommand.Action action) {

@@ -1,7 +1,6 @@
 package io.quorlite.agent.sql.shell;
 
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.ChangePoll;
@@ -21,6 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ public final class Shell {
 
     private static final int READ_DEPTH_MAX = 25;
     private static final long WATCH_POLL_MILLIS = 500;
+
+    /** The number of consecutive failures that end {@code .watch}. While the node loads a backup, each attempt takes several seconds. */
+    private static final int WATCH_FAILURES_MAX = 60;
 
     private final Database database;
     private final StatementRunner runner;
@@ -74,7 +78,7 @@ public final class Shell {
                                 this::watch)));
         this.outputClosed = outputClosed;
         this.out = out;
-        this.completer = new SqlCompleter(new Catalog(database.connection()), commands.names());
+        this.completer = new SqlCompleter(new Catalog(database::connection), commands.names());
     }
 
     SqlCompleter completer() {
@@ -144,7 +148,7 @@ public final class Shell {
             throw new AgentException(
                     ExitCode.USAGE, ".watch needs an SQL database; to follow keys: node-agent kv watch");
         }
-        Session session = database.connection().unwrap(Session.class);
+
         ShellStatement query = new ShellStatement(texts.get(0), 0);
         Set<String> names = new HashSet<>();
         for (SqlTokens tokens = new SqlTokens(query.text()); tokens.next(); ) {
@@ -153,18 +157,44 @@ public final class Shell {
         // The result of a pragma can depend on tables that it does not name.
         Set<String> tables =
                 query.text().toLowerCase(Locale.ROOT).matches("(?s).*(pragma|dbstat).*") ? Set.of() : names;
-        for (boolean first = true; !cancelled && !outputClosed.getAsBoolean(); first = false) {
+        var unusedEverything = hasChanged(tables, 0);
+        runner.run(query, commands.settings(), false);
+        follow(query, tables);
+        return "";
+    }
+
+    /** Repeats a query after each change. A restore or a snapshot ends the session, so this method then reconnects, unless the session had state. */
+    private void follow(ShellStatement query, Set<String> tables) throws SQLException, IOException {
+        Session session = database.connection().unwrap(Session.class);
+        boolean replaceable = !session.inTransaction() && !session.hasConnectionState();
+        boolean lost = false;
+        for (int failures = 0; !cancelled && !outputClosed.getAsBoolean(); ) {
             try {
-                if (new ChangePoll(tables, first ? 0 : WATCH_POLL_MILLIS).send(session) != null || first) {
+                if (lost) {
+                    database.reconnect();
+                    lost = false;
+                }
+                if (hasChanged(tables, WATCH_POLL_MILLIS) || failures > 0) {
                     runner.run(query, commands.settings(), false);
                 }
-            } catch (SessionException e) {
-                if (first || !e.is(Condition.CONFLICT)) {
-                    throw new SQLException(e.getMessage(), e.sqlState(), e);
+                failures = 0;
+            } catch (SQLException e) {
+                ExitCode kind = SqlErrors.exitCode(String.valueOf(e.getSQLState()));
+                lost = replaceable && kind == ExitCode.UNREACHABLE;
+                if ((!lost && kind != ExitCode.OVERTAKEN) || ++failures == WATCH_FAILURES_MAX) {
+                    throw e;
                 }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WATCH_POLL_MILLIS));
             }
         }
-        return "";
+    }
+
+    private boolean hasChanged(Set<String> tables, long waitMillis) throws SQLException {
+        try {
+            return new ChangePoll(tables, waitMillis).send(database.connection().unwrap(Session.class)) != null;
+        } catch (SessionException e) {
+            throw new SQLException(e.getMessage(), e.sqlState(), e);
+        }
     }
 
     private String read(List<String> arguments) throws IOException {

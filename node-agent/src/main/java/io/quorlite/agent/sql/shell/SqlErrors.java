@@ -20,7 +20,7 @@ public final class SqlErrors {
                 exitCode(String.valueOf(failure.getSQLState())), "SQL", known.matches() ? known.group(1) : message, "");
     }
 
-    private static ExitCode exitCode(String state) {
+    static ExitCode exitCode(String state) {
         return switch (state) {
             case "08007" -> ExitCode.TIMEOUT;
             case "40001" -> ExitCode.OVERTAKEN;

@@ -71,7 +71,7 @@ class DumpAndReadTest {
 
     private static String run(Connection connection, String script) throws Exception {
         StringWriter out = new StringWriter();
-        try (ClusterDatabase database = new ClusterDatabase(connection)) {
+        try (ClusterDatabase database = new ClusterDatabase(connection, () -> connection)) {
             new Shell(database, new PrintWriter(out), ShellSettings.forPipe(Mode.CSV, false), () -> false).run(script);
         }
         return out.toString();
