@@ -8,14 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class AddedFunctionsTest {
@@ -95,5 +98,28 @@ class AddedFunctionsTest {
                         .build()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("vec0.so", "does not exist");
+    }
+
+    @Test
+    @Full
+    @Timeout(60)
+    void timeoutEndsSlowRegexpAndTheTransactionContinues() throws Exception {
+        String slow = "SELECT count(*) FROM t WHERE replicate('a', 200000) || x REGEXP '[ab]{999}c'";
+        run(
+                sql,
+                "CREATE TABLE t AS WITH RECURSIVE n(x) AS (VALUES (1) UNION ALL SELECT x + 1 FROM n LIMIT 200) SELECT x FROM n");
+        sql.setAutoCommit(false);
+        for (String each : List.of(slow, slow, "INSERT INTO t " + slow)) { // only the first runs on a read connection
+            try (Statement statement = sql.createStatement()) {
+                statement.setQueryTimeout(1);
+                assertThatThrownBy(() -> statement.execute(each))
+                        .isInstanceOfSatisfying(
+                                SQLException.class,
+                                e -> assertThat(e.getSQLState()).isEqualTo("57014"));
+            }
+            run(sql, "INSERT INTO t VALUES (0)");
+        }
+        sql.commit();
+        assertThat(rows(sql, "SELECT count(*) FROM t")).containsExactly("203");
     }
 }

@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.function;
 import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.StatementLimits;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ public final class DeterministicContext {
     private boolean replicated;
     private int timeless;
     private @Nullable StatementLimits limits;
+    private BooleanSupplier cancelled = () -> false;
 
     /** Sets the context for a query that runs only on this member. */
     public void setForQuery(long timeMillis, SeededRandom numbers) {
@@ -41,8 +43,19 @@ public final class DeterministicContext {
         timeless = clockFreeFunctions;
     }
 
-    public void setLimits(StatementLimits connectionLimits) {
+    /** Sets the connection's limits, and the test of whether its running statement is cancelled or has timed out. */
+    public void setLimits(StatementLimits connectionLimits, BooleanSupplier statementCancelled) {
         limits = connectionLimits;
+        cancelled = statementCancelled;
+    }
+
+    /** Returns whether the running statement is cancelled. The calling function must then fail, which is reported as that cancellation. */
+    boolean pollCancellation() {
+        if (limits == null || !cancelled.getAsBoolean()) {
+            return false;
+        }
+        limits.abortedBy(SqlFailure.cancelled());
+        return true;
     }
 
     /**

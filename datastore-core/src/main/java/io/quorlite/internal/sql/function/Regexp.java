@@ -1,29 +1,40 @@
 package io.quorlite.internal.sql.function;
 
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.function.RegexpCompiler.Compiled;
 import java.sql.SQLException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The function behind {@code text REGEXP pattern}, with RE2's syntax and linear time. Keeps the last compiled patterns. Belongs to one connection. */
+/** The function behind {@code text REGEXP pattern}, with RE2's syntax and linear time. Caches compiled patterns. Belongs to one connection. */
 final class Regexp implements SqlFunction.Body {
-    private static final int SIZE_MAX = 10_000;
-    private static final int CACHED_MAX = 4;
+    /** The limit of the cached patterns' total weight: a few MiB, or some hundred ordinary patterns. */
+    private static final long CACHED_WEIGHT_MAX = 40_000;
 
-    /** The limit of the pattern's size times the text's length, because a match cannot be interrupted. */
+    /** The number of patterns that are cached whatever their weight. */
+    private static final int CACHED_MIN = 4;
+
+    /** The limit of the pattern's size times the text's length. It also bounds a replay, which cannot be cancelled. */
     private static final long STEPS_MAX = 1L << 28;
 
-    /** Matches a repeat count, or else one element whose parentheses and braces have no meaning: a quotation, an escape, a class or a character. */
-    private static final java.util.regex.Pattern ELEMENT = java.util.regex.Pattern.compile(
-            "(?s)\\{(?:\\d+,)?(\\d{1,4}),?}|\\\\Q.*?(?:\\\\E|\\z)|\\\\x\\{\\w*}|\\\\.|\\[\\^?+]?+(?:\\[:\\^?\\w+:]|\\\\.|[^]])*+]|\\(\\?[a-zA-Z-]*\\)|.");
+    /** The number of steps from which a match can be cancelled: some milliseconds of work. */
+    private static final long CANCELLABLE_STEPS = 1L << 20;
 
-    private final Map<String, Pattern> compiled = new HashMap<>();
+    private static final int READS_PER_POLL = 1_024;
+
+    private final Map<String, Compiled> cache = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+    private final BooleanSupplier cancelled;
+    private long cachedWeight;
+
+    /** Creates the function. It polls {@code cancelled} itself, because SQLite polls only after thousands of rows. */
+    Regexp(BooleanSupplier cancelled) {
+        this.cancelled = cancelled;
+    }
 
     @Override
     public @Nullable Object evaluate(SqlFunction call) throws SQLException, SqlFailure {
@@ -32,57 +43,72 @@ final class Regexp implements SqlFunction.Body {
         if (source == null || text == null) {
             return null;
         }
+        return find(source, text) ? 1L : 0L;
+    }
+
+    boolean find(String source, String text) throws SqlFailure {
+        if (cancelled.getAsBoolean()) {
+            throw SqlFailure.cancelled();
+        }
         Pattern pattern = compile(source);
-        if ((long) pattern.programSize() * text.length() > STEPS_MAX) {
+        long steps = (long) pattern.programSize() * text.length();
+        if (steps > STEPS_MAX) {
             throw SqlFailure.refused("REGEXP is limited to " + STEPS_MAX / pattern.programSize()
                     + " characters with this pattern, but got " + text.length() + "; simplify the pattern");
         }
-        return pattern.matcher(text).find() ? 1L : 0L;
+        try {
+            return pattern.matcher(steps < CANCELLABLE_STEPS ? text : new CancellableText(text))
+                    .find();
+        } catch (CancellationException e) {
+            throw SqlFailure.cancelled();
+        }
     }
 
-    private Pattern compile(String source) throws SqlFailure {
-        Pattern pattern = compiled.get(source);
-        if (pattern == null) {
-            if (source.length() > SIZE_MAX || expandedSize(source) > SIZE_MAX) {
-                throw SqlFailure.refused(
-                        "the REGEXP pattern exceeds " + SIZE_MAX + " elements, counting its repetitions; simplify it");
+    Pattern compile(String source) throws SqlFailure {
+        Compiled compiled = cache.get(source);
+        if (compiled == null) {
+            compiled = RegexpCompiler.compile(source);
+            cache.put(source, compiled);
+            cachedWeight += compiled.weight();
+            Iterator<Compiled> oldest = cache.values().iterator();
+            while (cachedWeight > CACHED_WEIGHT_MAX && cache.size() > CACHED_MIN) {
+                cachedWeight -= oldest.next().weight();
+                oldest.remove();
             }
-            try {
-                pattern = Pattern.compile(source);
-            } catch (PatternSyntaxException e) {
-                throw SqlFailure.refused("invalid REGEXP pattern: " + e.getDescription()
-                        + "; use RE2's syntax, which has no backreferences or lookarounds");
-            }
-            if (compiled.size() == CACHED_MAX) {
-                compiled.clear();
-            }
-            compiled.put(source, pattern);
         }
-        return pattern;
+        return compiled.pattern();
     }
 
-    /** Counts a pattern's elements up to the limit. RE2/J expands nested repetitions without a limit of its own. */
-    private static long expandedSize(String source) {
-        Deque<Long> groupStarts = new ArrayDeque<>();
-        long size = 0;
-        long repeated = 0;
-        for (Matcher element = ELEMENT.matcher(source); size <= SIZE_MAX && element.find(); ) {
-            String text = element.group();
-            if (element.group(1) != null) {
-                long added = repeated * Math.max(0, Long.parseLong(element.group(1)) - 1);
-                size += added;
-                repeated += added;
-            } else if (text.equals("(")) {
-                groupStarts.push(size++);
-            } else if (text.equals(")") && !groupStarts.isEmpty()) {
-                repeated = size - groupStarts.pop();
-            } else if (!text.startsWith("(")
-                    && !text.equals("\\Q\\E")
-                    && !"*+?".contains(text)) { // the others leave the operand in place
-                size += text.startsWith("\\Q") ? text.length() : 1;
-                repeated = 1;
-            }
+    /** A text that aborts the match that reads it, after the statement is cancelled. */
+    private final class CancellableText implements CharSequence {
+        private final String text;
+        private int reads;
+
+        CancellableText(String text) {
+            this.text = text;
         }
-        return size;
+
+        @Override
+        public char charAt(int index) {
+            if (++reads % READS_PER_POLL == 0 && cancelled.getAsBoolean()) {
+                throw new CancellationException();
+            }
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.substring(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
     }
 }

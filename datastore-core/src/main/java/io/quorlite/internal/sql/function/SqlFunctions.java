@@ -56,7 +56,7 @@ public final class SqlFunctions implements AutoCloseable {
         SqlFunctions functions = new SqlFunctions(deterministicContext, new PlainSqlite());
         add(connection, "total_changes", 0, PLAIN, call -> deterministicContext.totalChanges());
         add(connection, DATA_VERSION, 0, PLAIN, call -> deterministicContext.dataVersion());
-        add(connection, "regexp", 2, Function.FLAG_DETERMINISTIC, new Regexp());
+        add(connection, "regexp", 2, Function.FLAG_DETERMINISTIC, new Regexp(deterministicContext::pollCancellation));
         for (String name : Variance.NAMES) {
             Function.create(connection, name, new Variance(name), 1, INNOCUOUS);
         }

@@ -85,7 +85,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         statements = new PreparedStatements(connection, collations);
         takeSnapshot = connection.prepareStatement("SELECT 1 FROM sqlite_schema LIMIT 0");
         stack = new StackGuard(connection);
-        context.setLimits(limits);
+        context.setLimits(limits, () -> interruptRequested);
         begin = connection.prepareStatement("BEGIN");
         rollback = connection.prepareStatement("ROLLBACK");
     }

@@ -68,6 +68,7 @@ public final class SqlWriter implements AutoCloseable {
     private final WriterFlags flags;
     private final SqlExtensions extensions;
     private final Set<String> changedSettings = new HashSet<>(); // the pragmas whose values differ from the defaults
+    private final WriterDeadline deadline;
     private final StackGuard stack;
     private final StatementLimits limits;
     private final CollationGuard collations;
@@ -81,8 +82,6 @@ public final class SqlWriter implements AutoCloseable {
     private long totalChangesBeforeWrite;
     private boolean foreignKeysOn = true;
 
-    private long begunNanos; // start of the client's statement
-    private boolean interruptible; // written by the write lock's holder, synchronized on context
     private boolean applyingLog; // written by the write lock's holder
     private @Nullable Supplier<@Nullable WriteRejection> growing; // written by the write lock's holder
     private @Nullable WriteRejection refusal; // written by the write lock's holder
@@ -107,7 +106,8 @@ public final class SqlWriter implements AutoCloseable {
         statements = new PreparedStatements(connection, collations);
 
         stack = new StackGuard(connection);
-        context.setLimits(limits);
+        deadline = new WriterDeadline(connection);
+        context.setLimits(limits, deadline::isCancelled);
         lastRowid = connection.prepareStatement("SELECT last_insert_rowid()");
     }
 
@@ -436,13 +436,12 @@ public final class SqlWriter implements AutoCloseable {
      * Sets the timeout, in nanoseconds, for clients' statements on this write connection.
      */
     public void limitStatements(LongSupplier nanos) throws SQLException {
+        deadline.setTimeout(nanos);
         ProgressHandler.setHandler(connection, PROGRESS_INSTRUCTIONS, new ProgressHandler() {
             @Override
             protected int progress() {
-                boolean tooLong = interruptible && System.nanoTime() - begunNanos > nanos.getAsLong();
-                return tooLong || interruptible && isWriteRejected() || applyingLog && (isEnding() || isDiskFull())
-                        ? 1
-                        : 0;
+                boolean aborted = deadline.isCancelled() || (deadline.isRunning() && isWriteRejected());
+                return aborted || applyingLog && (isEnding() || isDiskFull()) ? 1 : 0;
             }
         });
     }
@@ -520,10 +519,7 @@ public final class SqlWriter implements AutoCloseable {
      * client is running for the first time may be interrupted; internal replays and commits may not.
      */
     public void setInterruptible(boolean may) {
-        begunNanos = System.nanoTime();
-        synchronized (context) {
-            interruptible = may;
-        }
+        deadline.setRunning(may);
     }
 
     public boolean isEnding() {
@@ -539,11 +535,7 @@ public final class SqlWriter implements AutoCloseable {
      * from any thread.
      */
     public void interrupt() throws SQLException {
-        synchronized (context) {
-            if (interruptible) {
-                connection.getDatabase().interrupt();
-            }
-        }
+        deadline.interrupt();
     }
 
     /** Returns the quoted names of the user's tables, sorted by name. */
