@@ -84,6 +84,14 @@ interface SqlWork {
         client.commit();
     }
 
+    /** Calls two date functions and two math functions for each account. */
+    static void functions(BenchmarkConnection client, long number) throws SQLException {
+        client.value(
+                "SELECT sum(date(2460000 + id) > '2030') + sum(strftime('%w', 2460000 + id) = '0')"
+                        + " + sum(sin(id) > 0) + sum(ln(id + ?) > 9) FROM account",
+                account(number));
+    }
+
     static void scan(BenchmarkConnection client, long number) throws SQLException {
         long first = number * SCANNED % ACCOUNTS;
         long found = client.rows(

@@ -54,7 +54,15 @@ record SqlWorkload(
                 process("point read", 1, LEADER, 0.02, SqlWork::read),
                 process("point read, stale", 1, STALE, 1.75, SqlWork::read),
                 process("100 point reads in a transaction", 1, LEADER, 0.25, SqlWork::readsInTransaction),
-                process("scan of 1,000 rows", 1, LEADER, 0.52, SqlWork::scan));
+                process("scan of 1,000 rows", 1, LEADER, 0.52, SqlWork::scan),
+                new SqlWorkload(
+                        "functions on 10,000 rows" + IN_PROCESS,
+                        true,
+                        1,
+                        LEADER,
+                        Set.of(SQLITE),
+                        List.of(Goal.times(1 / 1.2, SQLITE)),
+                        SqlWork::functions));
     }
 
     private static Goal times(double ratio) {

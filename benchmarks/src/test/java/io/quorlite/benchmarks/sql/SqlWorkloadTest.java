@@ -23,7 +23,8 @@ class SqlWorkloadTest {
                         "insert, 1 writer at the leader: ≥ 2.0 × dqlite",
                         "query after a write, 16 writers: ≥ 1.0 × dqlite",
                         "point read, stale, 1 client: ≥ 0.80 × dqlite",
-                        "scan of 1,000 rows, 1 client: ≥ 0.60 × dqlite");
+                        "scan of 1,000 rows, 1 client: ≥ 0.60 × dqlite",
+                        "functions on 10,000 rows, in the process: ≥ 0.83 × SQLite");
     }
 
     @Test
