@@ -6,8 +6,10 @@ import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.StatementLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.DoubleBinaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,7 @@ public final class SqlFunctions implements AutoCloseable {
 
     private final DeterministicContext context;
     private final PlainSqlite sqlite;
+    private final Set<FunctionFamily> replaced = EnumSet.noneOf(FunctionFamily.class);
 
     private SqlFunctions(DeterministicContext context, PlainSqlite sqlite) {
         this.context = context;
@@ -53,6 +56,14 @@ public final class SqlFunctions implements AutoCloseable {
      */
     public static SqlFunctions on(Connection connection, DeterministicContext deterministicContext)
             throws SQLException {
+        SqlFunctions functions = withoutFamilies(connection, deterministicContext);
+        functions.replace(connection, EnumSet.allOf(FunctionFamily.class));
+        return functions;
+    }
+
+    /** Registers the functions like {@link #on}, but keeps SQLite's own for each {@link FunctionFamily}. */
+    public static SqlFunctions withoutFamilies(Connection connection, DeterministicContext deterministicContext)
+            throws SQLException {
         SqlFunctions functions = new SqlFunctions(deterministicContext, new PlainSqlite());
         add(connection, "total_changes", 0, PLAIN, call -> deterministicContext.totalChanges());
         add(connection, DATA_VERSION, 0, PLAIN, call -> deterministicContext.dataVersion());
@@ -61,10 +72,21 @@ public final class SqlFunctions implements AutoCloseable {
             Function.create(connection, name, new Variance(name), 1, INNOCUOUS);
         }
         functions.addRandom(connection);
-        functions.addTime(connection);
-        functions.addMath(connection);
         functions.addExtensions(connection);
         return functions;
+    }
+
+    /** Replaces more of SQLite's functions, permanently. Statements that are already prepared keep the old functions. */
+    public void replace(Connection connection, Set<FunctionFamily> families) throws SQLException {
+        for (FunctionFamily family : families) {
+            if (!replaced.contains(family)) {
+                switch (family) {
+                    case TIME -> addTime(connection);
+                    case MATH -> addMath(connection);
+                }
+                replaced.add(family);
+            }
+        }
     }
 
     private void addRandom(Connection connection) throws SQLException {

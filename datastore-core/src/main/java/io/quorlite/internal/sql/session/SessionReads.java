@@ -72,10 +72,10 @@ final class SessionReads {
     }
 
     /** Returns the reader of the open transaction. The first call takes the snapshot. */
-    SqlReader snapshot(TransactionTranscript open) throws SqlFailure {
+    SqlReader snapshot(TransactionTranscript open, boolean readOnly) throws SqlFailure {
         ReadConnection<SqlReader> taken = snapshot;
         if (taken == null) {
-            taken = borrow(open);
+            taken = borrow(open, !readOnly);
             readers.holdForTransaction(taken);
             snapshot = taken;
             sequence = taken.reader().sequence();
@@ -172,7 +172,7 @@ final class SessionReads {
 
     /** Describes a statement's parameters and columns without running it, while no transaction is open. */
     Description describe(TransactionTranscript only, String sql) throws SqlFailure {
-        ReadConnection<SqlReader> taken = borrow(only);
+        ReadConnection<SqlReader> taken = borrow(only, false);
         try {
             return taken.reader().describe(sql);
         } finally {
@@ -224,7 +224,7 @@ final class SessionReads {
     private @Nullable List<SqlResult> queryLatest(
             TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets, boolean readOnly)
             throws SqlFailure {
-        ReadConnection<SqlReader> taken = borrowLatest(only);
+        ReadConnection<SqlReader> taken = borrowLatest(only, false);
         UnreadRows rest = null;
         boolean kept = false;
         try {
@@ -271,13 +271,14 @@ final class SessionReads {
         }
     }
 
-    private ReadConnection<SqlReader> borrow(TransactionTranscript current) throws SqlFailure {
+    private ReadConnection<SqlReader> borrow(TransactionTranscript current, boolean replayable) throws SqlFailure {
         waits.run(barrier::await);
-        return borrowLatest(current);
+        return borrowLatest(current, replayable);
     }
 
-    private ReadConnection<SqlReader> borrowLatest(TransactionTranscript current) throws SqlFailure {
-        ReadConnection<SqlReader> taken = readers.borrow(abort);
+    private ReadConnection<SqlReader> borrowLatest(TransactionTranscript current, boolean replayable)
+            throws SqlFailure {
+        ReadConnection<SqlReader> taken = readers.borrow(abort, replayable);
         taken.reader().lendTo(current.seed(), current.sessionState());
         taken.reader().setDataVersion(current.ownCommits());
         taken.reader().limits().setAccount(account);

@@ -168,7 +168,7 @@ public final class TransactionRunner implements AutoCloseable {
         }
         return open == null
                 ? reads.describe(new TransactionTranscript(0, sessionState, account), sql)
-                : reads.snapshot(open).describe(sql);
+                : reads.snapshot(open, readOnly).describe(sql);
     }
 
     private Description describeInOwnTransaction(String sql) throws SqlFailure {
@@ -326,7 +326,7 @@ public final class TransactionRunner implements AutoCloseable {
                 writing = write(open, false);
             }
             if (writing == null) {
-                SqlReader reader = reads.snapshot(open);
+                SqlReader reader = reads.snapshot(open, readOnly);
                 StatementTraits traits = reader.traits(sql);
                 switch (SessionReads.roleOf(traits, readOnly)) {
                     case NOTHING -> {

@@ -11,6 +11,7 @@ import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.function.CollationGuard;
 import io.quorlite.internal.sql.function.DeterministicContext;
+import io.quorlite.internal.sql.function.FunctionFamily;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.function.SqlFunction;
 import io.quorlite.internal.sql.function.SqlFunctions;
@@ -18,6 +19,7 @@ import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,6 +54,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     private final PreparedStatement begin;
     private final PreparedStatement rollback;
     private boolean begun;
+    private boolean replayable;
     private long state = ChangeCounter.UNKNOWN; // the data version of the open read transaction, if it can be reused
     private long sequence;
     private long seed;
@@ -65,7 +68,10 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, StatementLimits.VALUE_BYTES_MAX);
         SqlWriter.configure(connection);
-        functions = SqlFunctions.on(connection, context);
+        functions = SqlFunctions.withoutFamilies(connection, context);
+        for (String name : extensions.names()) { // so that an overridden name resolves as on the write connection
+            functions.replace(connection, FunctionFamily.of(name));
+        }
         limits = new StatementLimits(connection);
         CollationGuard collations = new CollationGuard(connection, limits);
         extensions.register(connection, collations);
@@ -170,6 +176,33 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         long schema = changes.schemaVersion() == schemaBefore ? schemaBefore : ChangeCounter.UNKNOWN;
         if (statements.setSchemaVersion(schema)) {
             classifier.schemaChanged();
+            LargeStack.run(this::replaceFunctions);
+        }
+    }
+
+    /** Makes the results of this connection repeatable on the write connection. Call it before the first {@link #beginRead}. */
+    void makeReplayable() {
+        replayable = true;
+    }
+
+    boolean isReplayable() {
+        return replayable;
+    }
+
+    /** Replaces those of SQLite's faster functions on whose results a replay or the schema depends. */
+    private void replaceFunctions() throws SqlFailure {
+        try {
+            if (replayable) {
+                functions.replace(connection, EnumSet.allOf(FunctionFamily.class));
+                return;
+            }
+            for (SchemaObject object : SchemaObject.readAll(connection)) {
+                if (object.is("table") || object.is("index")) {
+                    functions.replace(connection, FunctionFamily.calledBy(object.sql(), object.is("index")));
+                }
+            }
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +32,9 @@ import org.slf4j.Logger;
  */
 public final class SqlReaders implements AutoCloseable {
     private static final Logger log = Loggers.getLogger(SqlReaders.class);
+    /** The limit of idle connections of each kind: replayable or not. */
     private static final int IDLE_MAX = 4;
+
     private static final int MAX = 64;
     private static final int LARGE_MAX = MAX / 2;
     private static final long WAIT_SECONDS_MAX = 10;
@@ -106,7 +109,7 @@ public final class SqlReaders implements AutoCloseable {
      * {@link #release}.
      */
     public ReadConnection<SqlReader> borrow() throws SqlFailure {
-        return borrow(() -> {});
+        return borrow(() -> {}, false);
     }
 
     /**
@@ -114,9 +117,10 @@ public final class SqlReaders implements AutoCloseable {
      *
      * @param abort makes the borrower return the connection soon; called repeatedly by {@link #abortOld}, and must not
      *     block
+     * @param replayable whether the write connection may have to repeat the results, which slows date and math functions
      */
-    public ReadConnection<SqlReader> borrow(Runnable abort) throws SqlFailure {
-        ReadConnection<SqlReader> taken = lend(abort);
+    public ReadConnection<SqlReader> borrow(Runnable abort, boolean replayable) throws SqlFailure {
+        ReadConnection<SqlReader> taken = lend(abort, replayable);
         boolean begun = false;
         try {
             taken.reader().beginRead(changes, gate, committedSequence);
@@ -141,7 +145,7 @@ public final class SqlReaders implements AutoCloseable {
         old.forEach(loan -> loan.abort().run());
     }
 
-    private ReadConnection<SqlReader> lend(Runnable abort) throws SqlFailure {
+    private ReadConnection<SqlReader> lend(Runnable abort, boolean replayable) throws SqlFailure {
         try {
             if (!free.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
                 throw SqlFailure.conflict(
@@ -157,13 +161,28 @@ public final class SqlReaders implements AutoCloseable {
                 free.release();
                 throw SqlFailure.databaseClosed();
             }
-            ReadConnection<SqlReader> taken = idle.pollFirst();
-            if (taken != null) {
-                borrowed.put(taken, new Loan(System.nanoTime(), abort));
-                return taken;
+            for (Iterator<ReadConnection<SqlReader>> each = idle.iterator(); each.hasNext(); ) {
+                ReadConnection<SqlReader> taken = each.next();
+                if (taken.reader().isReplayable() == replayable) {
+                    each.remove();
+                    borrowed.put(taken, new Loan(System.nanoTime(), abort));
+                    return taken;
+                }
             }
         }
-        return opened(abort);
+        ReadConnection<SqlReader> opened = opened(abort);
+        if (replayable) {
+            opened.reader().makeReplayable();
+        }
+        return opened;
+    }
+
+    private int idleCount(boolean replayable) {
+        int count = 0;
+        for (ReadConnection<SqlReader> connection : idle) {
+            count += connection.reader().isReplayable() == replayable ? 1 : 0;
+        }
+        return count;
     }
 
     /** Opens a new connection, without blocking other clients of the pool. */
@@ -222,7 +241,7 @@ public final class SqlReaders implements AutoCloseable {
         synchronized (idle) {
             ofTransaction = heldByTransactions.contains(connection);
             borrowed.remove(connection);
-            surplus = !usable || closed || idle.size() >= IDLE_MAX;
+            surplus = !usable || closed || idleCount(connection.reader().isReplayable()) >= IDLE_MAX;
             surplus |= !surplus
                     // Check again under the lock: a commit that began since the first check has ended the read
                     // transactions of idle connections only, not this one's.
