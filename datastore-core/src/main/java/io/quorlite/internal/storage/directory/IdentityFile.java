@@ -25,7 +25,7 @@ public final class IdentityFile {
 
     /** Returns whether either copy exists, intact or not. */
     static boolean exists(Path root) {
-        return DataFile.IDENTITY.existsIn(root) || Files.exists(spare(root));
+        return DataFile.IDENTITY.existsIn(root) || hasSpare(root);
     }
 
     /** Returns the cluster ID in hexadecimal. If neither copy is intact, the value is unverified. */
@@ -45,6 +45,11 @@ public final class IdentityFile {
                 .filter(line -> line.startsWith(label))
                 .map(line -> line.substring(label.length()))
                 .findFirst();
+    }
+
+    /** Returns whether the spare copy exists, which proves that a member has run with these Raft files. */
+    public static boolean hasSpare(Path root) {
+        return Files.exists(spare(root));
     }
 
     private static Path spare(Path root) {

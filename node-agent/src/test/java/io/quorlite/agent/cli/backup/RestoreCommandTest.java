@@ -206,6 +206,7 @@ class RestoreCommandTest {
         Files.writeString((out ? folder : aside).resolve("b"), "old");
         Files.writeString((out ? made : folder).resolve("a"), "new");
         Files.writeString(made.resolve("b"), "new");
+        Files.writeString(made.resolve("old-settings.yaml"), "");
         Files.writeString(folder.resolve(".moving"), phase + "\nold-20300101-000000\n.restoring\n");
 
         DirectoryStart.settle(new DataFolder(folder));

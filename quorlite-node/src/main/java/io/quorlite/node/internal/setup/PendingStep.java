@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.setup;
 
 import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.StorePresence;
 import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.files.DataFile;
@@ -9,6 +10,7 @@ import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.support.error.AgentException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,10 +52,14 @@ public enum PendingStep implements StartPlan {
 
     /** Returns whether the store is of an agent with a cluster CA, which never restores as a founder. */
     private static boolean isRestoredByCommand(DataFolder folder) {
-        return StorePresence.in(folder.root()) == StorePresence.PRESENT
-                && folder.isInitialised()
-                && !folder.isEmbedded()
-                && Configuration.load(Map.of(), Map.of(), folder.config()).isSecured();
+        try {
+            return StorePresence.in(folder.root()) == StorePresence.PRESENT
+                    && folder.isInitialised()
+                    && !folder.isEmbedded()
+                    && Configuration.load(Map.of(), Map.of(), folder.config()).isSecured();
+        } catch (AgentException invalidConfiguration) {
+            return true; // the store has its identity, so it is complete
+        }
     }
 
     void run(DataFolder folder) throws IOException {
@@ -78,7 +84,12 @@ public enum PendingStep implements StartPlan {
     }
 
     private static void discardRestore(Path root) throws IOException {
-        for (DataFile file : List.of(DataFile.IDENTITY, DataFile.RAFT, DataFile.DATABASES, DataFile.FOUNDING)) {
+        // A store that has run is not the restore's: its disks were mounted again. Its spare copy supplies the
+        // identity.
+        List<DataFile> restored = IdentityFile.hasSpare(root)
+                ? List.of(DataFile.IDENTITY, DataFile.FOUNDING)
+                : List.of(DataFile.IDENTITY, DataFile.RAFT, DataFile.DATABASES, DataFile.FOUNDING);
+        for (DataFile file : restored) {
             FileTrees.delete(file.in(root));
         }
         DurableFile.syncDirectory(root);

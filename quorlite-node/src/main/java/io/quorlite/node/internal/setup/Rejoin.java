@@ -85,7 +85,9 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         try (DirectoryLock lock = DirectoryLock.take(folder.root())) {
             if (!fetchToken()) {
                 throw StartRefusal.REJOIN_FAILED.in(
-                        folder, problem + ", and the cluster no longer accepts its certificate.", null);
+                        folder,
+                        problem + ", and the cluster rejects its certificate; the log has each member's reason.",
+                        null);
             }
             return true;
         }
@@ -134,21 +136,31 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         for (long end = System.nanoTime() + QUORUM_WAIT.toNanos();
                 System.nanoTime() - end < 0;
                 TimeUnit.SECONDS.sleep(PAUSE_SECONDS)) {
-            boolean rejected = peers.isEmpty();
+            boolean removed = false;
+            int rejections = 0;
             for (Map.Entry<String, AdminClient> peer : peers.entrySet()) {
                 try {
                     return Optional.of(peer.getValue().post("/v1/rejoin" + query, null, type, CALL));
                 } catch (AgentException e) {
-                    rejected |= e.exitCode() == ExitCode.IDENTITY || JoinOperations.NOT_A_MEMBER.equals(e.getMessage());
+                    // One TLS error may be that peer's own fault, so only a response counts as the cluster's verdict.
+                    rejections += e.exitCode() == ExitCode.IDENTITY ? 1 : 0;
+                    removed |= e.code().equals("FORBIDDEN") || JoinOperations.NOT_A_MEMBER.equals(e.getMessage());
                     obstacles.put(peer.getKey(), String.valueOf(e.getMessage()));
                 }
             }
-            if (rejected) {
-                LOG.info("the cluster no longer accepts the old member: {}", obstacles);
+            if (removed || rejections == peers.size()) {
+                LOG.warn("the cluster no longer accepts the old member: {}", obstacles);
                 return Optional.empty();
             }
         }
-        throw StartRefusal.NO_QUORUM.in(folder, obstacles + ".", null);
+        Path token = DataFile.REJOIN_TOKEN.in(folder.root());
+        throw StartRefusal.NO_QUORUM.in(
+                folder,
+                obstacles
+                        + (Files.exists(token)
+                                ? ". If this member's files are intact again, delete " + token + " to keep it."
+                                : "."),
+                null);
     }
 
     /** Runs all remaining steps. The node must not start before this has returned. */
@@ -174,6 +186,11 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         boolean usable = token != null && token.expires().isAfter(Instant.now().plus(JOIN));
         if (usable || fetchToken()) {
             var unused = ask("?removeOnly=true", Object.class);
+        }
+        Path ticket = DataFile.JOIN_TICKET.in(staging().root());
+        if (Files.exists(ticket)
+                && Files.getLastModifiedTime(ticket).toInstant().plus(JOIN).isBefore(Instant.now())) {
+            FileTrees.delete(staging().root()); // the leader rolls such a join back, which frees the token
         }
         admit(staging()); // fails while the old member has the name
         new PkiDirectory(folder.pki()).clear();

@@ -167,4 +167,14 @@ class StartPlannerTest {
                 .isEqualTo(StartAction.OPEN);
         assertThat(root.resolve("db/quorlite.db")).exists();
     }
+
+    @Test
+    void keepsAStoreThatWasMountedOverAnUnfinishedRestore() throws IOException {
+        for (String name : List.of("restoring", "raft/identity", "db/quorlite.db")) {
+            create(name);
+        }
+        assertThat(DirectoryStart.prepare(new DataFolder(root), StartIntent.RUN_ALONE))
+                .isEqualTo(StartAction.OPEN);
+        assertThat(root.resolve("db/quorlite.db")).exists();
+    }
 }

@@ -27,7 +27,7 @@ class DataFilesTest {
             Map.entry(DataFile.REBUILT_RAFT, "RaftRepair"),
             Map.entry(DataFile.RESTORING, "FounderRestore"),
             Map.entry(DataFile.REJOIN_TOKEN, "Rejoin"),
-            Map.entry(DataFile.JOIN_TICKET, "JoinTicket"),
+            Map.entry(DataFile.JOIN_TICKET, "JoinTicket Rejoin"),
             Map.entry(DataFile.CLUSTER_OVER, "ReplacedClusterGuard"),
             Map.entry(DataFile.EMBEDDED, "NodeLauncher"),
             Map.entry(DataFile.ETCD_COMMAND, "NodeLauncher"),

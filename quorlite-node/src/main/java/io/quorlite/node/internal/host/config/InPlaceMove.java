@@ -193,7 +193,10 @@ public final class InPlaceMove {
     }
 
     private static boolean isFixed(String name) {
-        return name.equals("lost+found") || (!name.contains("/") && hasScope(name, DataFile.Scope.FIXED));
+        if (name.startsWith(DataFile.OLD_DATA.fileName())) {
+            return name.matches("\\w+-\\d{8}-\\d{6}(-\\d+)?"); // without a timestamp, the file is the operator's
+        }
+        return name.equals("lost+found") || hasScope(name, DataFile.Scope.FIXED);
     }
 
     private static boolean hasScope(String name, DataFile.Scope... scopes) {
