@@ -4,6 +4,7 @@ import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputErrors;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.DurationText;
+import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -35,7 +36,17 @@ public abstract class AgentCommand implements Callable<Integer> {
             }
         }
         global.arguments = spec.root().commandLine().getParseResult().expandedArgs();
-        ExitCode exitCode = execute();
+        ExitCode exitCode;
+        try {
+            exitCode = execute();
+        } catch (OutOfMemoryError e) {
+            throw new AgentException(
+                    ExitCode.NO_SPACE,
+                    "NO_SPACE",
+                    "The command ran out of memory (" + e.getMessage() + ") with a heap of "
+                            + (Runtime.getRuntime().maxMemory() >> 20) + " MiB.",
+                    "Set NODE_AGENT_HEAP to a larger size, and run the command again.");
+        }
         out().flush();
         if (needsOutput()) {
             // throws on an output error, unless the cause is a pipe that its reader closed

@@ -152,6 +152,21 @@ class LauncherTest {
     }
 
     @Test
+    void everyCommandMayUseTheHeapOfANode() throws Exception {
+        Path program = releaseWithFakeJava();
+        for (String command : List.of("recover salvage", "-v restore x", "kv diff", "a-future-command")) {
+            assertThat(RunningCommand.start(program, folder, Map.of("NODE_AGENT_HEAP", "3g"), command.split(" "))
+                            .await(60)
+                            .out())
+                    .contains(" -Xmx3072m ");
+        }
+        assertThat(RunningCommand.start(program, folder, Map.of("NODE_AGENT_HEAP", "much"), "stop")
+                        .await(60)
+                        .out())
+                .contains(" -Xmx256m ");
+    }
+
+    @Test
     void selectsProfileFromSettingOrMemory() throws Exception {
         Path program = releaseWithFakeJava();
         String small = " -Dnode.agent.profile=small ";
