@@ -15,16 +15,26 @@ import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.setup.OldData;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.replication.DiskFullException;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A recovery that replaces a stopped node's corrupt data with a copy of its intact parts. The copy is built during the validation, because only then are the losses known. Holds the directory's lock until it is closed. Not thread-safe. */
 public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseable {
+    /** The free space below which a failure is put down to the disk, because not every error names its cause. */
+    private static final long FULL_BYTES = 1 << 20;
+
     private final DataFolder folder;
     private final DataFolder staging;
     private final SurvivorRecovery survivor;
@@ -43,11 +53,35 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
     @Override
     public Inventory validate() throws IOException {
         FileTrees.delete(staging.root());
-        losses = new Salvage(folder.root()).into(staging.root(), Long.parseUnsignedLong(clusterId(), 16));
-        try (StoppedDirectory built = StoppedDirectory.open(staging.root())) {
-            records = Objects.requireNonNullElse(built.records(), List.of());
+        long free = Files.getFileStore(folder.root()).getUsableSpace();
+        try {
+            losses = new Salvage(folder.root()).into(staging.root(), Long.parseUnsignedLong(clusterId(), 16));
+            try (StoppedDirectory built = StoppedDirectory.open(staging.root())) {
+                records = Objects.requireNonNullElse(built.records(), List.of());
+            }
+        } catch (IOException | RuntimeException e) {
+            if (DiskFullException.isBehind(e)
+                    || ErrorTranslator.exitCode(e) == ExitCode.NO_SPACE
+                    || Files.getFileStore(folder.root()).getUsableSpace() < FULL_BYTES) {
+                throw noSpace(free);
+            }
+            throw e;
         }
         return survivor.validate();
+    }
+
+    private AgentException noSpace(long freeBytes) throws IOException {
+        long dataBytes;
+        try (Stream<Path> files = Files.walk(folder.root().resolve("db"))) {
+            dataBytes = files.mapToLong(file -> file.toFile().length()).sum();
+        }
+        return new AgentException(
+                ExitCode.NO_SPACE,
+                "NO_SPACE",
+                "Cannot salvage " + folder.root() + ": the disk has " + Sizes.format(freeBytes)
+                        + " free, but the copy may need " + Sizes.format(Math.max(3 * dataBytes, 2 * freeBytes))
+                        + ". Nothing was changed.",
+                "Enlarge the disk, move backups and old-* directories elsewhere, or move the whole directory to a larger disk. Delete nothing in db or raft.");
     }
 
     @Override
