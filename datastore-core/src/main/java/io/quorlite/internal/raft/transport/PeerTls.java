@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.quorlite.internal.support.CertificateDates;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TlsIdentity;
 import java.security.cert.Certificate;
@@ -143,7 +144,7 @@ public final class PeerTls {
             root = root.getCause();
         }
         String message = String.valueOf(shown.getMessage());
-        String cause = String.valueOf(root.getMessage());
+        String cause = CertificateDates.explain(problem).orElse(String.valueOf(root.getMessage()));
         String text = message.contains(cause) ? message : message + ": " + cause;
         return shown instanceof SSLException ? "TLS: " + text : text;
     }

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.cluster.join;
 
+import io.quorlite.internal.support.CertificateDates;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.jdbc.session.internal.TlsContexts;
@@ -15,8 +16,6 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -214,17 +213,11 @@ final class Endpoints {
     private static String certificateProblem(Throwable failure) {
         String problem = String.valueOf(failure.getMessage());
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertificateExpiredException) {
-                return "it has expired, or this host's clock is wrong";
-            }
-            if (cause instanceof CertificateNotYetValidException) {
-                return "it is not valid yet, or this host's clock is wrong";
-            }
             if (cause instanceof CertificateException) {
                 problem = String.valueOf(cause.getMessage());
             }
         }
-        return problem;
+        return CertificateDates.explain(failure).orElse(problem);
     }
 
     private AgentException mostRelevantError(List<AgentException> errors) {

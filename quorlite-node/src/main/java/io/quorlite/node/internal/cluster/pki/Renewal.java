@@ -373,7 +373,7 @@ final class Renewal implements AutoCloseable {
         if (end.minus(CA_EXPIRY_WARNING).isBefore(clock.instant()) && !today.equals(lastCaWarning)) {
             lastCaWarning = today;
             LOG.warn(
-                    "the cluster's CA {} at {}, and no certificate is valid after that time; rotate the CA:"
+                    "the cluster's CA {} at {}, and no certificate is valid after that time; unless this node's clock is wrong, rotate the CA:"
                             + " node-agent certs rotate-ca",
                     end.isBefore(clock.instant()) ? "expired" : "expires",
                     end);

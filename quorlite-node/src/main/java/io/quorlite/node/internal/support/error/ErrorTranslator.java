@@ -3,6 +3,7 @@ package io.quorlite.node.internal.support.error;
 import io.quorlite.internal.raft.membership.HistoryConflictException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import io.quorlite.internal.support.CertificateDates;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.replication.CorruptLogException;
@@ -66,6 +67,7 @@ public final class ErrorTranslator {
             text.append(". This host does not have that address. If the addresses of an existing cluster have changed:"
                     + " node-agent recover set-addresses");
         }
+        CertificateDates.explain(failure).ifPresent(clock -> text.append(": ").append(clock));
         return text.toString();
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.support.http;
 
+import io.quorlite.internal.support.CertificateDates;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -65,7 +66,7 @@ public final class Connections {
             return "unknown host " + e.getMessage();
         }
         if (e instanceof SSLException) {
-            return "TLS: " + e.getMessage();
+            return "TLS: " + CertificateDates.explain(e).orElse(e.getMessage());
         }
         if (e instanceof ClosedChannelException) {
             return "connection closed";

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.data.backup.targets;
 
+import io.quorlite.internal.support.CertificateDates;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -80,8 +81,11 @@ final class S3Errors {
             if (cause instanceof CertificateException || cause instanceof SSLPeerUnverifiedException) {
                 return new TargetException(
                         ExitCode.IDENTITY,
-                        action + ": the certificate of " + server + " is not trusted (" + detail(cause.getMessage())
-                                + "); for a private CA, set backup.s3.caFile or --s3-ca-file");
+                        action + ": the certificate of " + server + " is not trusted"
+                                + CertificateDates.explain(cause)
+                                        .map(": "::concat)
+                                        .orElse(" (" + detail(cause.getMessage())
+                                                + "); for a private CA, set backup.s3.caFile or --s3-ca-file"));
             }
             root = cause;
         }
