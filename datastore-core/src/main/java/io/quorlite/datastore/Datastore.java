@@ -9,8 +9,10 @@ import io.quorlite.backup.RestoreProgress;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.changes.ChangeFeed;
+import io.quorlite.internal.backup.online.PreRestoreData;
 import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.health.CorruptRows;
 import io.quorlite.internal.health.PrefixQuotas;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
 import io.quorlite.internal.kvstore.index.KeyGrouping;
@@ -217,6 +219,24 @@ public final class Datastore implements AutoCloseable {
      */
     public PrefixQuotas prefixQuotas() {
         return node.health().prefixes();
+    }
+
+    /**
+     * Returns the corrupt rows that a single node has found. This method is not API.
+     *
+     * @hidden
+     */
+    public CorruptRows corruptRows() {
+        return node.health().corruptRows();
+    }
+
+    /**
+     * Returns the data that online restores have replaced. This method is not API.
+     *
+     * @hidden
+     */
+    public PreRestoreData preRestoreData() {
+        return node.backups().preRestoreData();
     }
 
     /**

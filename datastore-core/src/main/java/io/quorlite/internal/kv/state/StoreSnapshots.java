@@ -255,7 +255,7 @@ public final class StoreSnapshots {
             String advice = !database.needsSnapshot()
                     ? ""
                     : "; if no other member has it, exclude it from the backup (backup create --without " + name
-                            + "), drop it, or restore a backup";
+                            + "). To repair it, see node-agent status";
             throw new IOException(
                     "the SQL database " + name + " cannot be copied on this member: " + e.getMessage() + advice, e);
         }

@@ -74,7 +74,7 @@ public final class HeadScan {
         long lease = database.column_long(statement, 4);
         long stored = database.column_long(statement, 5);
         if (!checksum.headMatches(stored, packed, key, createRevision, version, lease)) {
-            throw HistoryRow.failed(packed);
+            throw HistoryRow.failed(packed, null);
         }
         visitor.head(packed, key, createRevision, version, lease, database.column_int(statement, 6), stored);
     }

@@ -47,7 +47,7 @@ public final class HistoryRow {
                 cursor.getLong(5));
         long checksum = cursor.getLong(6);
         if (!verifier.headMatches(checksum, packed, head)) {
-            throw failed(packed);
+            throw failed(packed, null);
         }
         return new HistoryRow(packed, head, checksum, cursor, verifier);
     }
@@ -84,7 +84,7 @@ public final class HistoryRow {
 
     static KeyValue verified(KeyValue head, Bytes value, long checksum, long packed, Checksum verifier) {
         if (!verifier.valueMatches(checksum, value)) {
-            throw failed(packed);
+            throw failed(packed, head.key());
         }
         return new KeyValue(head.key(), value, head.createRevision(), head.modRevision(), head.version(), head.lease());
     }
@@ -95,10 +95,11 @@ public final class HistoryRow {
         return array == null ? Bytes.EMPTY : Bytes.wrap(array);
     }
 
-    static CorruptDatabaseException failed(long packed) {
+    static CorruptDatabaseException failed(long packed, @Nullable Bytes key) {
         return new CorruptRowException(
                 "history row " + Revision.mainOf(packed) + "." + Revision.subOf(packed) + " fails its checksum",
-                packed);
+                packed,
+                key == null ? null : key.unsafeArray());
     }
 
     public static MissingRowException missing(long packed) {

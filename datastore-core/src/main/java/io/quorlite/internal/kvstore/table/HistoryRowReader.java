@@ -98,7 +98,7 @@ public final class HistoryRowReader implements HistoryRows {
                 return i;
             }
         }
-        throw HistoryRow.failed(packed); // corruption: SQLite returned a row that was not requested
+        throw HistoryRow.failed(packed, null); // corruption: SQLite returned a row that was not requested
     }
 
     private KeyValue row(ResultSet row, Bytes key, long packed, boolean withValue) throws SQLException {
@@ -106,7 +106,7 @@ public final class HistoryRowReader implements HistoryRows {
                 new KeyValue(key, Bytes.EMPTY, row.getLong(1), Revision.mainOf(packed), row.getLong(2), row.getLong(3));
         long stored = row.getLong(4);
         if (!checksum.headMatches(stored, packed, head)) {
-            throw HistoryRow.failed(packed);
+            throw HistoryRow.failed(packed, key);
         }
         return withValue ? HistoryRow.verified(head, HistoryRow.bytes(row, 5), stored, packed, checksum) : head;
     }

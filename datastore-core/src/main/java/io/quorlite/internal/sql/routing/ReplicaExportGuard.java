@@ -98,8 +98,8 @@ public final class ReplicaExportGuard {
                     Kind.CORRUPT,
                     Files.exists(quarantined)
                             ? "the database file was corrupt and is kept as " + quarantined
-                                    + "; use .recover in the sqlite3 shell to salvage its data"
-                            : "the database file is missing; restore the SQL database from a backup");
+                                    + ". If the salvage that node-agent status describes cannot repair it, use .recover in the sqlite3 shell on a copy"
+                            : "the database file is missing. If the salvage that node-agent status describes cannot rebuild it, restore the SQL database from a backup");
         }
     }
 }

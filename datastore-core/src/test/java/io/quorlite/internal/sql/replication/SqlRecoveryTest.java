@@ -178,7 +178,7 @@ class SqlRecoveryTest {
             assertThatThrownBy(() -> store.backup(temp.resolve("backup.db")))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("backup create --without app")
-                    .hasMessageContaining("drop it, or restore a backup");
+                    .hasMessageContaining("To repair it, see node-agent status");
 
             Path rest = temp.resolve("rest.db");
             Backup made = store.backup(rest, Set.of("app"));

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /**
  * Redacts anything that looks like a secret from the text files of a support bundle. Those files should contain no
  * secrets; this class guards against text that other software wrote to a log, such as a full command line. Also
- * removes the keys, user names and SQL that the slow request log and the warnings about a full store contain.
+ * removes the keys, user names and SQL that the slow request log and the warnings about a full or corrupt store contain.
  */
 final class Redaction {
     private static final String REDACTED = "[redacted]";
@@ -47,6 +47,8 @@ final class Redaction {
     private static final Pattern PREFIXES =
             Pattern.compile("(?:(?<=Largest prefixes: )|\\G(?<=\\), ))\\S+( \\([^)]*\\)(?:, )?)");
 
+    private static final Pattern CORRUPT_KEY = Pattern.compile("(?<=corrupt key )\\S+(?= at revision )");
+
     private Redaction() {}
 
     static String of(String text) {
@@ -54,6 +56,7 @@ final class Redaction {
                 .matcher(text)
                 .replaceAll(found -> found.group(1) == null ? "$2" + REDACTED : "$1$2" + REDACTED + "\"}");
         redacted = PREFIXES.matcher(redacted).replaceAll(REDACTED + "$1");
+        redacted = CORRUPT_KEY.matcher(redacted).replaceAll(REDACTED);
         redacted = KEY.matcher(redacted).replaceAll(REDACTED);
         redacted = TOKEN.matcher(redacted).replaceAll(REDACTED);
         redacted = PLAIN_TOKEN.matcher(redacted).replaceAll("$1" + REDACTED + "$2");

@@ -2,6 +2,8 @@ package io.quorlite.agent.observe.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.health.CorruptRows;
+import io.quorlite.mvcc.Bytes;
 import org.junit.jupiter.api.Test;
 
 class RedactionTest {
@@ -21,5 +23,13 @@ class RedactionTest {
                         "Largest prefixes: /a(/ (4 MB), /b),/ (1 keys, 2 versions), (none) (1 kB). See (x), y (z)"))
                 .isEqualTo("Largest prefixes: [redacted] (4 MB), [redacted] (1 keys, 2 versions), [redacted] (1 kB)."
                         + " See (x), y (z)");
+    }
+
+    @Test
+    void redactsCorruptKeys() {
+        String named = CorruptRows.describe(Bytes.utf8("/a \"b\" c").unsafeArray(), 7);
+
+        assertThat(Redaction.of("reads fail (" + named + ")"))
+                .isEqualTo("reads fail (corrupt key [redacted] at revision 7)");
     }
 }

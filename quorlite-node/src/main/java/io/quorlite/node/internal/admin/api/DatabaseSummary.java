@@ -75,8 +75,9 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
      */
     private static String snapshotMessage(List<String> memberNames, int memberCount) {
         return memberNames.size() == memberCount
-                ? "no node has an intact replica: restore a backup, or export the remaining data and drop"
-                        + " the database"
+                ? "no node has an intact replica: "
+                        + (memberCount == 1 ? "salvage the node first. If that cannot repair the database, " : "")
+                        + "export the remaining data, drop the database, and restore it alone with restore --database"
                 : String.join(", ", memberNames.stream().sorted().toList())
                         + (memberNames.size() == 1 ? " needs" : " need") + " a snapshot from another node";
     }

@@ -70,6 +70,8 @@ public record NodeStatus(
      *     before 0.4
      * @param limitsReached the labels of the client limits that were reached recently; null if there are none
      * @param sqlExtensions the node's SQLite extensions, functions and collations; null if there are none
+     * @param corruption null if the node knows of no corrupt data, or runs a release before 0.6
+     * @param clockMillis the node's wall clock, since the epoch; null if the node runs a release before 0.6
      */
     public record Resources(
             @Nullable Disk disk,
@@ -79,8 +81,30 @@ public record NodeStatus(
             @Nullable Fsyncs fsyncs,
             @Nullable List<Impaired> impairments,
             @Nullable List<String> limitsReached,
-            @Nullable List<String> sqlExtensions)
+            @Nullable List<String> sqlExtensions,
+            @Nullable Corruption corruption,
+            @Nullable Long clockMillis)
             implements Inlined {}
+
+    /**
+     * The node's corrupt data.
+     *
+     * @param rows the first few corrupt rows, with their keys if those are intact
+     * @param salvage the instructions for a salvage, which depend on how the node is launched
+     */
+    public record Corruption(List<String> rows, String salvage) {
+        public static final String BY_COMMAND = "node-agent stop; node-agent recover salvage";
+
+        /** Returns the steps for data that no other member can repair, with the least destructive step first. */
+        public String advice() {
+            return "A salvage keeps all intact data, and lists any loss before it changes anything: " + salvage
+                    + ". Restore only the lost parts from a backup, because a full restore loses all later writes";
+        }
+    }
+
+    public Corruption corruptionOrUnknown() {
+        return Objects.requireNonNullElse(resources.corruption(), new Corruption(List.of(), Corruption.BY_COMMAND));
+    }
 
     public String clusterId() {
         return identity.clusterId();

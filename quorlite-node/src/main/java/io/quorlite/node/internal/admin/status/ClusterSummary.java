@@ -19,6 +19,7 @@ import io.quorlite.replication.Member;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,15 +67,16 @@ final class ClusterSummary {
         static final Validity ALWAYS = new Validity(Instant.MIN, Instant.MAX);
 
         /**
-         * Returns the error message for a certificate that is not valid yet because the issuing clock was ahead, or
+         * Returns the error message for a certificate that is not valid yet, which means that some clock is or was wrong, or
          * null if its validity has begun.
          */
         @Nullable String notYetValidMessage(Instant now) {
             return now.isBefore(begin)
                     ? "clients cannot connect until " + begin + ", in "
                             + DurationText.format(Duration.between(now, begin))
-                            + ": the cluster's certificates are not valid yet, because the clock was ahead when they"
-                            + " were issued. Replace them: node-agent certs rotate-ca"
+                            + ": the cluster's certificates are not valid yet by this node's clock, which reads "
+                            + now.truncatedTo(ChronoUnit.SECONDS)
+                            + ". Correct that clock. Only if it is right, replace the certificates: node-agent certs rotate-ca"
                     : null;
         }
     }
@@ -355,10 +357,11 @@ final class ClusterSummary {
                 return BEING_REBUILT;
             }
             if (status.alarms().contains("CORRUPT")) {
+                List<String> rows = status.corruptionOrUnknown().rows();
                 return new Health(
                         "degraded",
-                        "some of its data is corrupt, and reads of that data fail. Restore a backup: node-agent"
-                                + " restore FILE");
+                        "reads of its corrupt data fail" + (rows.isEmpty() ? "" : " (" + String.join(", ", rows) + ")")
+                                + ". " + status.corruptionOrUnknown().advice());
             }
             if (!status.alarms().isEmpty()) {
                 return new Health("degraded", "alarm: " + String.join(", ", status.alarms()));
@@ -388,9 +391,11 @@ final class ClusterSummary {
                         (peers > 0
                                         ? "serves all data except these SQL databases, which are being replaced by a snapshot from"
                                                 + " another node: "
-                                        : "serves all data except these corrupt SQL databases, which must be restored from a backup"
-                                                + " (node-agent restore FILE): ")
-                                + String.join(", ", needingSnapshot));
+                                        : "serves all data except these corrupt SQL databases: ")
+                                + String.join(", ", needingSnapshot)
+                                + (peers > 0
+                                        ? ""
+                                        : ". " + status.corruptionOrUnknown().advice()));
             }
             List<String> suspended = status.databasesOrNone().stream()
                     .filter(DatabaseStatus::lacksRoom)
@@ -462,7 +467,7 @@ final class ClusterSummary {
                             "W-AUTHORITY",
                             "the cluster's CA certificate " + (caExpiry.isBefore(now) ? "expired" : "expires")
                                     + " at " + caExpiry
-                                    + "; no certificate that it issued is valid after that. Rotate the CA: node-agent certs rotate-ca"));
+                                    + "; no certificate that it issued is valid after that. Unless this node's clock is wrong, rotate the CA: node-agent certs rotate-ca"));
         }
         for (MemberStatus member : members) {
             Duration left = left(member.certNotAfter(), now);

@@ -163,7 +163,17 @@ public final class StatusSource implements AutoCloseable {
                         fsyncs.get(),
                         impairments.isEmpty() ? null : impairments,
                         limits.isEmpty() ? null : limits,
-                        extensions.isEmpty() ? null : extensions));
+                        extensions.isEmpty() ? null : extensions,
+                        corruption(),
+                        System.currentTimeMillis()));
+    }
+
+    private NodeStatus.@Nullable Corruption corruption() {
+        List<String> rows = node.store().corruptRows().named();
+        List<DatabaseStatus> databases = databases();
+        return rows.isEmpty() && (databases == null || databases.stream().noneMatch(DatabaseStatus::needsCopy))
+                ? null
+                : new NodeStatus.Corruption(rows, NodeStatus.Corruption.BY_COMMAND);
     }
 
     /** Sets the source of the warnings about the node's launcher. */
@@ -253,6 +263,7 @@ public final class StatusSource implements AutoCloseable {
                 ClusterSummary.of(local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now);
         return BackupWarnings.withContinuous(summary, ContinuousStatus.of(node.records(), now), now)
                 .withWarnings(LeaderWarnings.of(summary.members(), responses.values(), leaderDomain))
+                .withWarnings(ClockWarnings.of(local, responses.values()))
                 .withWarnings(spaceWarnings(local))
                 .withWarnings(launcherWarnings.get())
                 .withWarnings(ExternalCertificateReport.warnings(node.records(), now))

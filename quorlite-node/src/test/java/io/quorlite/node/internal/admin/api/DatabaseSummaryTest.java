@@ -18,8 +18,7 @@ class DatabaseSummaryTest {
         assertThat(message(2, NEEDS_SNAPSHOT, INTACT)).isEqualTo("n1 needs a snapshot from another node");
         assertThat(message(3, NEEDS_SNAPSHOT, NEEDS_SNAPSHOT)).isEqualTo("n1, n2 need a snapshot from another node");
         assertThat(message(1, NEEDS_SNAPSHOT))
-                .isEqualTo("no node has an intact replica: restore a backup, or export the remaining data and drop"
-                        + " the database");
+                .containsSubsequence("no node has an intact replica", "salvage", "export", "restore --database");
     }
 
     @Test
@@ -46,6 +45,6 @@ class DatabaseSummaryTest {
                 null,
                 new NodeStatus.Addresses(List.of(), "", null),
                 List.of(),
-                new NodeStatus.Resources(null, List.of(database), null, null, null, null, null, null));
+                new NodeStatus.Resources(null, List.of(database), null, null, null, null, null, null, null, null));
     }
 }

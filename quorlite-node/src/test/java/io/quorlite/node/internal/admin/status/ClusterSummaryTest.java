@@ -76,7 +76,7 @@ class ClusterSummaryTest {
                 end,
                 new NodeStatus.Addresses(List.of(), "", adminAddress),
                 id == leaderId ? progress : List.of(),
-                new NodeStatus.Resources(disk, null, sqlRoom, index, null, impairments, limits, null));
+                new NodeStatus.Resources(disk, null, sqlRoom, index, null, impairments, limits, null, null, null));
     }
 
     /** Returns the codes and texts of the warnings about three voters with these heaps, of which n3 is an arbiter. */
@@ -206,7 +206,7 @@ class ClusterSummaryTest {
         answers.clear();
         alarms = List.of("CORRUPT");
         answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
-        assertThat(summary(1, 1).degraded()).endsWith("Restore a backup: node-agent restore FILE");
+        assertThat(summary(1, 1).degraded()).containsSubsequence("recover salvage", "Restore only the lost parts");
     }
 
     @Test
