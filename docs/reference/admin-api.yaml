@@ -1054,6 +1054,29 @@ paths:
               schema: {$ref: '#/components/schemas/RestorePlan'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/restore/undo/{revision}:
+    get:
+      operationId: getUndoBackup
+      tags: [Backup and restore]
+      summary: Get the state of this node's backup of the data that a restore replaced
+      x-access: operate
+      x-internal: true
+      parameters:
+        - {name: revision, in: path, required: true, description: The revision that the restore returned., schema: {type: integer}}
+      responses:
+        '200':
+          description: The backup's state.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [state, file, problem]
+                properties:
+                  state: {type: string, enum: [SAVING, SAVED, PARTIAL, FAILED]}
+                  file: {type: string}
+                  problem: {type: string}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/restore/policy:
     get:
       operationId: getPolicyRecords
@@ -1802,6 +1825,14 @@ components:
           type: array
           description: The partial failures that the node observes. Absent if there are none.
           items: {$ref: '#/components/schemas/Impairment'}
+        clockMillis: {$ref: '#/components/schemas/Int64', description: "The node's wall clock, since the epoch."}
+        corruption:
+          type: object
+          description: The first few corrupt rows, and the instructions for a salvage. Absent if the node knows of no corrupt data.
+          required: [rows, salvage]
+          properties:
+            rows: {type: array, items: {type: string}}
+            salvage: {type: string}
         sqlExtensions:
           type: array
           description: The node's SQLite extensions, and its application's functions and collations. Absent if there are none.

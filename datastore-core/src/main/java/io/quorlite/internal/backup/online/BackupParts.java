@@ -45,7 +45,7 @@ public record BackupParts(
         records.listen(preflight::changed);
         return new BackupParts(
                 calls,
-                new PreRestoreData(directory.database(), calls, threads.preRestoreData()),
+                new PreRestoreData(directory, calls, threads.preRestoreData()),
                 new RestoreCalls(
                         directory.staging(),
                         log.replication(),

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class ReplacedDatabases {
     private static final String BEFORE = ".before-";
-    private static final Pattern BACKUP = Pattern.compile("before-(\\d{1,18})\\.db");
+    private static final Pattern BACKUP = Pattern.compile("before-(\\d{1,18})(-partial)?\\.db");
 
     private ReplacedDatabases() {}
 
@@ -26,7 +26,7 @@ public final class ReplacedDatabases {
      * Returns the path at which the database {@code file} is kept after a restore whose data starts at
      * {@code revision}.
      */
-    static Path nameOf(Path file, long revision) {
+    public static Path nameOf(Path file, long revision) {
         return DatabaseFiles.sibling(file, BEFORE + revision);
     }
 
@@ -66,6 +66,11 @@ public final class ReplacedDatabases {
      */
     public static Path backupOf(Path file, long revision) {
         return file.resolveSibling("before-" + revision + ".db");
+    }
+
+    /** Returns the path that replaces {@link #backupOf} if corrupt data is missing from that backup. */
+    public static Path partialBackupOf(Path file, long revision) {
+        return file.resolveSibling("before-" + revision + "-partial.db");
     }
 
     /** Returns the old copies of the live database {@code file} that restores have set aside, oldest first. */

@@ -102,8 +102,8 @@ final class SalvagedRows implements AutoCloseable {
         return gaps;
     }
 
-    /** Writes the version of each key at {@code revision}. Returns the keys whose value is lost, which get an empty one, with their revisions. */
-    SortedMap<Bytes, Long> writeNewest(StoreFileWriter store, long revision) throws SQLException {
+    /** Writes the version of each key at {@code revision}. Returns the keys whose value is lost, with their revisions. They get an empty value if {@code keepsLost}, and are omitted otherwise. */
+    SortedMap<Bytes, Long> writeNewest(StoreFileWriter store, long revision, boolean keepsLost) throws SQLException {
         SortedMap<Bytes, Long> lost = new TreeMap<>();
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(
@@ -115,6 +115,9 @@ final class SalvagedRows implements AutoCloseable {
                 byte[] value = row.getBytes(6);
                 if (value == null) {
                     lost.put(key, at.main());
+                    if (!keepsLost) {
+                        continue;
+                    }
                 }
                 store.version(
                         at,

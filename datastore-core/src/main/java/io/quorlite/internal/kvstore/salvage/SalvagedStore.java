@@ -23,7 +23,7 @@ import java.util.function.LongPredicate;
 /** A new key-value database with the newest intact records of a corrupt one. Its history is compacted.
  *
  * @param appliedIndex the log entry up to which the database has the data; -1 if unknown
- * @param lostValues the keys that have an empty value in place of a lost one, with their revisions
+ * @param lostValues the keys whose value is lost, with their revisions
  * @param unidentified the number of lost records of which not even the name is known; -1 if that number is unknown
  * @param gaps the first and last revisions of the ranges in which such records are known to be */
 public record SalvagedStore(
@@ -37,7 +37,7 @@ public record SalvagedStore(
             for (DatabaseImage image : frames.candidates()) {
                 RecordScan scan = new RecordScan(image, row -> {});
                 if (scan.isIntact() && replayableFrom.test(scan.appliedIndex())) {
-                    return write(image, source, target);
+                    return write(image, source, target, true);
                 }
                 scans.add(scan);
             }
@@ -51,12 +51,22 @@ public record SalvagedStore(
                                                     .thenComparing(RecordScan::matchesTotals))
                                     .image,
                             source,
-                            target);
+                            target,
+                            true);
         }
     }
 
-    private static SalvagedStore write(DatabaseImage image, Path source, Path target) throws IOException {
+    /** Writes {@code target} from a closed database that no log continues, and omits the keys whose value is lost. */
+    public static SalvagedStore withoutLostKeys(Path source, Path target) throws IOException {
+        try (WalFrames frames = WalFrames.of(source)) {
+            return write(frames.candidates().get(0), source, target, false);
+        }
+    }
+
+    private static SalvagedStore write(DatabaseImage image, Path source, Path target, boolean keepsLost)
+            throws IOException {
         Path scratch = DatabaseFiles.sibling(target, ".rows");
+        Files.deleteIfExists(scratch);
         try (SalvagedRows rows = new SalvagedRows(scratch);
                 StoreFileWriter store = StoreFileWriter.open(target)) {
             RecordScan scan = new RecordScan(image, row -> rows.add(row, false));
@@ -67,7 +77,7 @@ public record SalvagedStore(
             long revision = meta == null ? scan.newestRevision : meta.revision();
             scan.leases.values().forEach(store::lease);
             store.records(List.copyOf(scan.records.values()));
-            SortedMap<Bytes, Long> lost = rows.writeNewest(store, revision);
+            SortedMap<Bytes, Long> lost = rows.writeNewest(store, revision, keepsLost);
             store.finishAsDatabase(
                     Math.max(0, scan.appliedIndex()), meta == null ? 0 : meta.appliedTerm(), revision, revision);
             long missing = meta == null ? 0 : meta.records() - scan.sum.records();

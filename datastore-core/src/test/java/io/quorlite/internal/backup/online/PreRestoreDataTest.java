@@ -118,4 +118,22 @@ class PreRestoreDataTest {
             return statement.executeQuery("SELECT revision FROM meta").getLong(1);
         }
     }
+
+    @Test
+    void failedConversionIsReportedAndDoesNotBlockLaterOnes() throws Exception {
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("node")))) {
+            await("a leader", () -> store.status().replication().isLeader());
+            store.backup(temp.resolve("backup.db"));
+            Files.createDirectory(temp.resolve("node/db/quorlite.db.before-7"));
+
+            long revision = store.restoreCluster(temp.resolve("backup.db"), false, bytes -> {});
+
+            PreRestoreData data = store.preRestoreData();
+            await("the backup", () -> data.outcome(revision).state() == PreRestoreData.State.SAVED);
+            BackupFiles.verify(
+                    temp.resolve("node").resolve(data.outcome(revision).file()));
+            assertThat(data.outcome(7).state()).isEqualTo(PreRestoreData.State.FAILED);
+            assertThat(data.outcome(7).file()).isEmpty();
+        }
+    }
 }

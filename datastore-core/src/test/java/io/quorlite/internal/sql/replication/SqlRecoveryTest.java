@@ -220,7 +220,7 @@ class SqlRecoveryTest {
 
     private static Backup before(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve("db"))) {
-            Path found = files.filter(file -> file.getFileName().toString().matches("before-\\d+\\.db"))
+            Path found = files.filter(file -> file.getFileName().toString().matches("before-\\d+-partial\\.db"))
                     .findFirst()
                     .orElse(null);
             return found == null ? new Backup(1, "", "", 0, 0, 0, "", Instant.EPOCH) : BackupFiles.read(found);

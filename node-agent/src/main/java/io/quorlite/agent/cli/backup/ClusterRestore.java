@@ -6,6 +6,7 @@ import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.restore.RunningRestore;
+import io.quorlite.agent.data.restore.UndoBackup;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.internal.backup.BackupFiles;
@@ -19,6 +20,7 @@ import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.Inlined;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * restart.
  */
 final class ClusterRestore {
+
+    private static final Duration UNDO_TIMEOUT = Duration.ofMinutes(10);
 
     private final AgentCommand command;
     private final AdminClient node;
@@ -42,7 +46,8 @@ final class ClusterRestore {
             long replacedRevision,
             long replacedKeys,
             List<String> changes,
-            List<String> notCarried)
+            List<String> notCarried,
+            @Nullable String undoFile)
             implements Inlined {}
 
     /** @param keys the number of keys in the backup; null for an etcd snapshot */
@@ -115,20 +120,18 @@ final class ClusterRestore {
                 plan.currentRevision(),
                 plan.currentKeys(),
                 changes,
-                report.notCarried());
+                report.notCarried(),
+                null);
         progress.lastStep(
                 "Restoration", new Planned(restored, countable ? (Long) keys : null, backup.bytes(), preview));
     }
 
     private void report(
-            long revision,
-            RestorePlan plan,
-            VerifiedFile backup,
-            List<String> changes,
-            RecoverySequence.Report report) {
+            long revision, RestorePlan plan, VerifiedFile backup, List<String> changes, RecoverySequence.Report report)
+            throws InterruptedException {
         progress.say("The cluster continues at revision " + revision + ".");
-        progress.say("Each node saved the previous data as a backup in its data directory: db/before-" + revision
-                + ".db. To undo this restore, restore that file. The last three such backups are kept.");
+        UndoBackup undo = UndoBackup.await(node, revision, command.timeout(UNDO_TIMEOUT), progress);
+        progress.say(undo.text());
         progress.say(report.text());
         progress.lastStep(
                 "Restoration",
@@ -139,7 +142,8 @@ final class ClusterRestore {
                         plan.currentRevision(),
                         plan.currentKeys(),
                         changes,
-                        report.notCarried()));
+                        report.notCarried(),
+                        undo.file()));
         if (command.global.output == OutputForm.QUIET) {
             command.out().println(revision);
         }

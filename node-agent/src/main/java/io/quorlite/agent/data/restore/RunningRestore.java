@@ -5,6 +5,7 @@ import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.RestoreProgress;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.RestoreRoute;
 import io.quorlite.node.internal.admin.routes.RestoredPolicy;
@@ -62,6 +63,7 @@ public final class RunningRestore implements RecoverySequence.Way {
     private List<Inventory.Item> added = List.of();
     private String continues = ""; // the history that the cluster's continuous backup is to replace
     private long revision;
+    private boolean salvageable;
 
     /** @param timeouts returns the timeout to use in place of a default */
     public RunningRestore(
@@ -85,6 +87,10 @@ public final class RunningRestore implements RecoverySequence.Way {
                 node.call("POST", RestoreRoute.PLAN + RestoreRoute.query(options), BackupFiles.facts(file), timeout),
                 RestorePlan.class);
         require(plan);
+        NodeStatus status = node.nodeStatus(timeout);
+        salvageable = status.resources().corruption() != null
+                && status.leads()
+                && status.progress().stream().allMatch(member -> member.id().equals(status.id()));
         Inventory backup = Inventory.ofBackup(file);
         current = RestoredPolicy.request(node, timeout);
         if (current != null) {
@@ -139,10 +145,14 @@ public final class RunningRestore implements RecoverySequence.Way {
             return List.of("The node runs release 0.2 and cannot list the changes to users and SQL databases.");
         }
         List<String> changes = new ArrayList<>(RestoreChanges.ofRunning(contents, StoreContents.of(file)));
+        if (salvageable) {
+            changes.add(
+                    "This node has corrupt data. Unlike this restore, a salvage keeps the newest writes; the status command shows the steps.");
+        }
         RecoverySequence.describe(added).forEach(line -> changes.add("Added from the backup: " + line));
         if (!continues.isEmpty()) {
             changes.add(
-                    "The continuous backup continues in the same target, with the restored data as its latest state.");
+                    "The continuous backup will continue in the same target, with the restored data as its latest state.");
         }
         return changes;
     }

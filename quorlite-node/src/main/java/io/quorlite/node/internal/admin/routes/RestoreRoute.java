@@ -28,6 +28,7 @@ import java.util.function.LongConsumer;
 public final class RestoreRoute {
     public static final String PATH = "/v1/restore";
     public static final String PLAN = PATH + "/plan";
+    public static final String UNDO = PATH + "/undo/";
 
     private final Datastore store;
 
@@ -52,6 +53,7 @@ public final class RestoreRoute {
         routes.addUpload("POST", PATH, AdminCaller.Access.OPERATE, staging, route::restore)
                 .add("POST", PLAN, AdminCaller.Access.OPERATE, route::plan)
                 .add("GET", RestoredPolicy.PATH, AdminCaller.Access.OPERATE, request -> route.policy.current())
+                .add("GET", UNDO + "{revision}", AdminCaller.Access.OPERATE, route::undo)
                 .add("GET", PATH, AdminCaller.Access.READ, request -> route.progress());
         KeyRestoreRoutes.add(routes, store, staging);
     }
@@ -105,6 +107,14 @@ public final class RestoreRoute {
     /** Returns the usage error for a {@code --bump-revision} value that is not a number or is out of range. */
     public static AgentException invalidBump(IllegalArgumentException e) {
         return new AgentException(ExitCode.USAGE, "MALFORMED", "--bump-revision: " + e.getMessage() + ".", "");
+    }
+
+    private Object undo(AdminRequest request) {
+        String revision = request.parameter("revision");
+        if (!revision.matches("\\d{1,18}")) {
+            throw new AgentException(ExitCode.USAGE, "MALFORMED", "The revision must be a number.", "");
+        }
+        return store.preRestoreData().outcome(Long.parseLong(revision));
     }
 
     private Object progress() {

@@ -110,6 +110,7 @@ public record BackupContinuation(
                     ? List.of()
                     : List.of("The new cluster has NO continuous backup, because " + whyNot + ".");
         }
-        return List.of("The continuous backup continues in " + target + " as a new timeline.");
+        return List.of("The continuous backup is set to continue in " + target
+                + " as a new timeline. The status command shows when that timeline is restorable.");
     }
 }
