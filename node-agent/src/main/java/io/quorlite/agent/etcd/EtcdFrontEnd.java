@@ -47,10 +47,12 @@ import io.quorlite.node.internal.cluster.replicas.JoinResponse;
 import io.quorlite.node.internal.cluster.replicas.ReplicaKeeper;
 import io.quorlite.node.internal.cluster.replicas.Replicas;
 import io.quorlite.node.internal.data.restore.FounderRestore;
+import io.quorlite.node.internal.data.restore.StartupSalvage;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.NodeLauncher;
+import io.quorlite.node.internal.host.config.SalvageRequest;
 import io.quorlite.node.internal.runtime.FrontEnd;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.DirectorySurvey;
@@ -187,9 +189,14 @@ final class EtcdFrontEnd implements FrontEnd {
 
         EtcdPeerPort peers = listeners.peers();
         boolean hasEtcdData = Takeover.hasEtcdData(folder.root(), setup(flags));
-        if (hasEtcdData || !folder.hasData() || isFirstStart() || replicas.isPresent()) {
+        if (hasEtcdData
+                || !folder.hasData()
+                || isFirstStart()
+                || replicas.isPresent()
+                || System.getenv(SalvageRequest.VARIABLE) != null) {
             probes = new StartingProbes(listeners.probes(), hasEtcdData);
         }
+        StartupSalvage.runIfRequested(folder);
         boolean wiped = Placeholder.isMissing(folder.root()) && !isFirstStart();
         Takeover.run(folder.root(), setup(flags), peers.client(), peers.routes(), () -> PeerServer.start(peers));
         moveAsideIfReplaced(wiped);

@@ -105,7 +105,8 @@ record EtcdReplicas(EtcdPeerPort port) implements ReplicaPeers {
             DatastoreConfig.Invitation invitation = new ReplicaBootstrap(
                             replicas,
                             this,
-                            () -> founder.attempt(MemberBootstrap.soleMember(folder, replicas.name(0), address)))
+                            () -> founder.attempt(MemberBootstrap.soleMember(folder, replicas.name(0), address)),
+                            folder)
                     .await()
                     .invitation();
             // IDs are derived from the cluster token, so a random token keeps a new cluster from reusing the IDs of an

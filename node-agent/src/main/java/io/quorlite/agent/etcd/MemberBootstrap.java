@@ -7,7 +7,6 @@ import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_STATE;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_TOKEN;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.NAME;
 
-import io.quorlite.agent.data.restore.SurvivorRecovery;
 import io.quorlite.agent.etcd.flags.EtcdFlag;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.flags.UnsupportedFlag;
@@ -24,7 +23,9 @@ import io.quorlite.node.internal.cluster.replicas.ClusterListing.Listed;
 import io.quorlite.node.internal.cluster.replicas.Replicas;
 import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
+import io.quorlite.node.internal.data.restore.SurvivorRecovery;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.StartNotice;
 import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -92,8 +93,13 @@ record MemberBootstrap(
             return join(cluster, token, port);
         }
         if (cluster.others().isEmpty()) {
-            founder.await(
-                    soleMember(folder, cluster.self().name(), cluster.self().peerAddress()));
+            StartNotice.post(folder, "it has no data, and is waiting to restore its backup, if there is one");
+            try {
+                founder.await(
+                        soleMember(folder, cluster.self().name(), cluster.self().peerAddress()));
+            } finally {
+                StartNotice.withdraw(folder);
+            }
             return founder.hasRestored() ? resume(flags, folder) : founding(cluster, token);
         }
         return foundOrRejoin(cluster, token, port, action, founder);

@@ -4,17 +4,19 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cluster.recover.StoppedReplica;
-import io.quorlite.agent.data.restore.LossReport;
-import io.quorlite.agent.data.restore.SalvageRecovery;
 import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.node.internal.admin.api.NodeStatus;
+import io.quorlite.node.internal.data.restore.LossReport;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
+import io.quorlite.node.internal.data.restore.SalvageRecovery;
 import io.quorlite.node.internal.data.restore.StoppedRestore;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.NodeLauncher;
+import io.quorlite.node.internal.host.config.SalvageRequest;
 import io.quorlite.node.internal.runtime.CorruptionAdvice;
+import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.DirectorySurvey;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -53,6 +55,14 @@ final class SalvageCommand extends AgentCommand {
         DataFolder folder = folder();
         ProgressLines progress = new ProgressLines(this);
         DirectorySurvey directory = DirectoryStart.settle(folder);
+        SalvageRequest request = SalvageRequest.ifNeededIn(folder).orElse(null);
+        if (request != null && DirectoryHolder.hasNode(folder)) {
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "RUNS",
+                    "The node in " + folder.root() + " is still running.",
+                    "Stop it through its launcher first. In a container, " + request.instructions() + ".");
+        }
         StoppedReplica replica = StoppedReplica.remainsIn(folder);
         List<Member> others = CorruptionAdvice.others(folder);
         boolean starts = !dryRun && directory.configured() && directory.launcher() == NodeLauncher.AGENT;

@@ -6,6 +6,7 @@ import io.quorlite.agent.node.lifecycle.StartErrors;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.node.internal.data.restore.FounderRestore;
+import io.quorlite.node.internal.data.restore.StartupSalvage;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
@@ -72,6 +73,7 @@ public record NodeRun(
         StartAction action = DirectoryStart.prepare(folder, intent);
         NodeSettings node = node(configuration, directory);
         requireFree(node, warnings);
+        StartupSalvage.runIfRequested(folder);
         if ((action == StartAction.FOUND || action == StartAction.RESTORE)
                 && restoreBackup(folder, configuration, node, action)) {
             configuration = settings.load(folder, null);

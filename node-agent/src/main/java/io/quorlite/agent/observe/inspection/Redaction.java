@@ -49,12 +49,12 @@ final class Redaction {
 
     private static final Pattern CORRUPT_KEY = Pattern.compile("(?<=corrupt key )\\S+(?= at revision )");
 
+    private static final Pattern SALVAGE_LOSS = Pattern.compile("(\"message\":\"[^\"]*)?(a salvage loses: ).*");
+
     private Redaction() {}
 
     static String of(String text) {
-        String redacted = SLOW_REQUEST
-                .matcher(text)
-                .replaceAll(found -> found.group(1) == null ? "$2" + REDACTED : "$1$2" + REDACTED + "\"}");
+        String redacted = restOfLine(SALVAGE_LOSS, restOfLine(SLOW_REQUEST, text));
         redacted = PREFIXES.matcher(redacted).replaceAll(REDACTED + "$1");
         redacted = CORRUPT_KEY.matcher(redacted).replaceAll(REDACTED);
         redacted = KEY.matcher(redacted).replaceAll(REDACTED);
@@ -65,5 +65,11 @@ final class Redaction {
         return NAMED.matcher(redacted)
                 .replaceAll(found -> Matcher.quoteReplacement(
                         found.group(1) + (found.group(2).startsWith("\"") ? '"' + REDACTED + '"' : REDACTED)));
+    }
+
+    /** Redacts a log line after the second group of {@code start}. The first group matches only in a JSON log. */
+    private static String restOfLine(Pattern start, String text) {
+        return start.matcher(text)
+                .replaceAll(found -> found.group(1) == null ? "$2" + REDACTED : "$1$2" + REDACTED + "\"}");
     }
 }

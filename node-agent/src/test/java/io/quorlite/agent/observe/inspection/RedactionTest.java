@@ -32,4 +32,11 @@ class RedactionTest {
         assertThat(Redaction.of("reads fail (" + named + ")"))
                 .isEqualTo("reads fail (corrupt key [redacted] at revision 7)");
     }
+
+    @Test
+    void redactsTheLossesOfASalvage() {
+        assertThat(Redaction.of(
+                        "{\"message\":\"to fetch what a salvage loses: --only-key=/a\"}\na salvage loses: key /a"))
+                .isEqualTo("{\"message\":\"to fetch what a salvage loses: [redacted]\"}\na salvage loses: [redacted]");
+    }
 }

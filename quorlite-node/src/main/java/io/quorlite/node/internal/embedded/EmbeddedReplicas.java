@@ -134,7 +134,9 @@ final class EmbeddedReplicas implements ReplicaPeers {
     @Nullable JoinToken awaitToken(ReplicaBootstrap.Founder founder) throws IOException, InterruptedException {
         try (AdminServer server = new AdminServer(joins(request -> JoinResponse.empty(replicas.count())))) {
             listen(server);
-            String token = new ReplicaBootstrap(replicas, this, founder).await().token();
+            String token = new ReplicaBootstrap(replicas, this, founder, folder)
+                    .await()
+                    .token();
             return token == null ? null : JoinToken.parse(token);
         }
     }

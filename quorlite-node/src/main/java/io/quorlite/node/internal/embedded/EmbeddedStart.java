@@ -9,6 +9,7 @@ import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.data.restore.FounderRestore;
+import io.quorlite.node.internal.data.restore.StartupSalvage;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.NodeLauncher;
@@ -104,6 +105,7 @@ public record EmbeddedStart(
             return loaded;
         };
         NodeSettings settings = NodeSettings.of(loader.get(), folder.root(), "", clusterToken);
+        StartupSalvage.runIfRequested(folder);
         NodeRepair repair = new NodeRepair(folder, settings, intent);
         EmbeddedReplicas peers = replicas == 0 ? null : new EmbeddedReplicas(folder, settings, replicas, secret);
         boolean firstStart = !folder.hasData();

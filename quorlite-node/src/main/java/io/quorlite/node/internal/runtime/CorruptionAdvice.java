@@ -5,6 +5,7 @@ import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SalvageRequest;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -35,7 +36,10 @@ public final class CorruptionAdvice {
     /** Returns the advice as one line. */
     public static String of(DataFolder folder) {
         String directory = Suggestion.dataDir(folder.root());
-        String salvage = "node-agent recover salvage" + directory;
+        String salvage = SalvageRequest.ifNeededIn(folder)
+                        .map(request -> request.instructions() + ", or outside a container run ")
+                        .orElse("")
+                + "node-agent recover salvage" + directory;
         int others = others(folder).size();
         if (others == 0) {
             return "This node is the only member. To keep the intact data and list any loss: " + salvage;

@@ -142,6 +142,7 @@ public final class Node implements AutoCloseable {
                 store, settings.name(), folder, shared, () -> Security.exportCa(security, store)));
         LocalNode local = local(settings, store, security, frontEnd, hosting);
         StatusSource status = components.add(new StatusSource(local, frontEnd == null ? null : frontEnd::statusOf));
+        status.adviseFor(folder);
         DefragRoute defragmentation = new DefragRoute(local, frontEnd);
         if (frontEnd != null) {
             frontEnd.serveStatus(status::local);

@@ -6,6 +6,7 @@ import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.AdminServer;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.StartNotice;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.AdminResponse;
@@ -56,6 +57,7 @@ public final class AdminClient {
     }
 
     private final Endpoint endpoint;
+    private final @Nullable DataFolder folder;
     private final @Nullable SSLContext tls;
 
     /**
@@ -64,13 +66,18 @@ public final class AdminClient {
      * @param tls the client certificate and trusted CAs; needed only for a remote endpoint
      */
     public AdminClient(Endpoint endpoint, @Nullable SSLContext tls) {
+        this(endpoint, tls, null);
+    }
+
+    private AdminClient(Endpoint endpoint, @Nullable SSLContext tls, @Nullable DataFolder folder) {
+        this.folder = folder;
         this.endpoint = endpoint;
         this.tls = tls;
     }
 
     /** Returns a client of the node in {@code folder}, through the node's Unix socket. */
     public static AdminClient local(DataFolder folder) {
-        return new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+        return new AdminClient(new Endpoint.Local(folder.adminSocket()), null, folder);
     }
 
     public Endpoint endpoint() {
@@ -307,6 +314,14 @@ public final class AdminClient {
     }
 
     private AgentException notRunning(String why) {
+        String waiting = folder == null ? null : StartNotice.read(folder).orElse(null);
+        if (waiting != null) { // scripts know this state by the same codes
+            return new AgentException(
+                    ExitCode.UNREACHABLE,
+                    "NOT_RUNNING",
+                    "The node is starting: " + waiting + ".",
+                    "Its log has the details.");
+        }
         return new AgentException(
                 ExitCode.UNREACHABLE,
                 "NOT_RUNNING",

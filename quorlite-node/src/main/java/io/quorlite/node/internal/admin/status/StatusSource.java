@@ -21,6 +21,8 @@ import io.quorlite.node.internal.cluster.join.AttributeRecords;
 import io.quorlite.node.internal.cluster.pki.CaRecords;
 import io.quorlite.node.internal.data.backup.BackupStatus;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.SalvageRequest;
 import io.quorlite.node.internal.observe.activity.Fsyncs;
 import io.quorlite.node.internal.observe.activity.SpaceSurvey;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -74,6 +76,7 @@ public final class StatusSource implements AutoCloseable {
     private volatile Supplier<@Nullable Fsyncs> fsyncs = () -> null;
     private volatile Supplier<List<ClusterStatus.Warning>> launcherWarnings = List::of;
     private volatile ReachedLimits reached = new ReachedLimits(System::nanoTime);
+    private volatile Supplier<String> salvage = () -> NodeStatus.Corruption.BY_COMMAND;
     private volatile boolean serving;
 
     /** Queries another member's status through its peer port. Blocks. */
@@ -173,7 +176,14 @@ public final class StatusSource implements AutoCloseable {
         List<DatabaseStatus> databases = databases();
         return rows.isEmpty() && (databases == null || databases.stream().noneMatch(DatabaseStatus::needsCopy))
                 ? null
-                : new NodeStatus.Corruption(rows, NodeStatus.Corruption.BY_COMMAND);
+                : new NodeStatus.Corruption(rows, salvage.get());
+    }
+
+    /** Adapts the instructions for a salvage to the launcher of the node in {@code folder}. */
+    public void adviseFor(DataFolder folder) {
+        salvage = () -> SalvageRequest.ifNeededIn(folder)
+                .map(SalvageRequest::instructions)
+                .orElse(NodeStatus.Corruption.BY_COMMAND);
     }
 
     /** Sets the source of the warnings about the node's launcher. */

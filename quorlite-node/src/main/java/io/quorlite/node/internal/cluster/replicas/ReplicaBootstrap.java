@@ -1,6 +1,8 @@
 package io.quorlite.node.internal.cluster.replicas;
 
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.StartNotice;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
@@ -16,7 +18,7 @@ import org.slf4j.Logger;
  * responded that it is empty too, with the data of its backup if there is one.
  * Nothing is stored meanwhile, so a restart begins again, with another ID.
  */
-public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder founder) {
+public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder founder, DataFolder folder) {
     private static final Logger LOG = Loggers.getLogger(ReplicaBootstrap.class);
 
     private static final long PAUSE_MILLIS = 300;
@@ -33,6 +35,15 @@ public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder fo
      * @return the leader's admission, or an empty member's response if this member founds the cluster
      */
     public JoinResponse await() throws IOException, InterruptedException {
+        StartNotice.post(folder, "it has no data, and is looking for its peers and its backup");
+        try {
+            return poll();
+        } finally {
+            StartNotice.withdraw(folder);
+        }
+    }
+
+    private JoinResponse poll() throws IOException, InterruptedException {
         long logged = System.nanoTime() - LOG_INTERVAL_NANOS;
         while (true) {
             List<String> obstacles = new ArrayList<>();
@@ -40,6 +51,7 @@ public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder fo
             if (bootstrap != null) {
                 return bootstrap;
             }
+            StartNotice.post(folder, "it has no data, and is waiting: " + String.join("; ", obstacles));
             if (System.nanoTime() - logged >= LOG_INTERVAL_NANOS) {
                 logged = System.nanoTime();
                 LOG.info("this member has no data, and is waiting to join: {}", String.join("; ", obstacles));

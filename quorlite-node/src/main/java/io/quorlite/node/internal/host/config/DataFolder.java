@@ -80,11 +80,14 @@ public record DataFolder(Path root) {
         }
     }
 
-    /** Returns the data directory whose lock file a process has open. {@code process} is its directory in /proc. */
+    /** Returns the data directory whose lock file or {@link StartNotice} a process has open. {@code process} is its directory in /proc. */
     static Optional<DataFolder> lockedBy(Path process) {
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
             for (Path descriptor : descriptors) {
                 Path file = linkTarget(descriptor);
+                if (file.endsWith(DataFile.RUN.fileName() + "/" + StartNotice.FILE)) {
+                    return Optional.of(new DataFolder(file.resolveSibling("").resolveSibling("")));
+                }
                 if (file.endsWith(DataFile.LOCK.fileName()) && new DataFolder(file.resolveSibling("")).hasData()) {
                     return Optional.of(new DataFolder(file.resolveSibling("")));
                 }

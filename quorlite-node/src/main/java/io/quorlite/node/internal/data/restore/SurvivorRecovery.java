@@ -1,4 +1,4 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
@@ -6,7 +6,6 @@ import io.quorlite.internal.system.RecordKind;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.cluster.settings.Inventory;
-import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.LogPosition;
@@ -11,7 +11,6 @@ import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.continuous.UploadState;
-import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.SettingKey;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.data.restore;
+package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.internal.support.Suggestion;
