@@ -7,7 +7,7 @@ package io.quorlite.datastore;
  * @param lagEntries how many log entries the database lags behind the member's applied index
  * @param needsCopy whether this replica is corrupt, incomplete or diverged; it serves no requests until it has
  *     installed another member's snapshot
- * @param lacksRoom whether the member has paused the database. The cause is either a full disk or another error, which
+ * @param lacksRoom whether the member has paused the database. The cause is a full disk, a hung statement or an error, which
  *     the member logs
  */
 public record DatabaseStatus(String name, long bytes, long lagEntries, boolean needsCopy, boolean lacksRoom) {}

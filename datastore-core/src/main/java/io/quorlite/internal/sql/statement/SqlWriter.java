@@ -150,6 +150,10 @@ public final class SqlWriter implements AutoCloseable {
         return limits;
     }
 
+    public WriterDeadline deadline() {
+        return deadline;
+    }
+
     public StackGuard stack() {
         return stack;
     }

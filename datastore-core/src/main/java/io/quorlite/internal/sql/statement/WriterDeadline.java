@@ -1,17 +1,25 @@
 package io.quorlite.internal.sql.statement;
 
 import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.sqlite.SQLiteConnection;
 
 /** The timeout and the cancellation of the client's statement that runs on a write connection. Thread-safe. */
 public final class WriterDeadline {
+    /**
+     * The number of checks for which a statement may ignore its interrupt, in addition to a tenth of its timeout. Counting
+     * checks instead of seconds excludes pauses of the whole process.
+     */
+    private static final int GRACE_CHECKS = 5;
+
     private final SQLiteConnection connection;
 
     // guarded by this
     private LongSupplier timeoutNanos = () -> Long.MAX_VALUE;
     private long begunNanos;
     private long nanosMax;
+    private long overdueChecks;
     private boolean running;
     private boolean interrupted;
 
@@ -27,6 +35,7 @@ public final class WriterDeadline {
     synchronized void setRunning(boolean now) {
         running = now;
         interrupted = false;
+        overdueChecks = 0;
         if (now) {
             begunNanos = System.nanoTime();
             nanosMax = timeoutNanos.getAsLong();
@@ -51,5 +60,18 @@ public final class WriterDeadline {
             interrupted = true;
             connection.getDatabase().interrupt();
         }
+    }
+
+    /** Interrupts a statement that has timed out, because SQLite polls the timeout only after thousands of rows. Call it every second. */
+    public synchronized void check() throws SQLException {
+        if (isOverdue()) {
+            overdueChecks++;
+            interrupt();
+        }
+    }
+
+    /** Returns whether the running statement has ignored its timeout, for example in a function that does not return. */
+    public synchronized boolean isHung() {
+        return overdueChecks > GRACE_CHECKS + TimeUnit.NANOSECONDS.toSeconds(nanosMax / 10);
     }
 }

@@ -79,7 +79,7 @@ final class DatabaseHealth implements Consumer<Throwable> {
      */
     private void suspend(Throwable error) {
         log.error(
-                "the SQL database {} is suspended on this member after an error, and will be reopened in {} s",
+                "the SQL database {} is suspended on this member after an error, and will be reopened in {} s at the earliest",
                 Long.toHexString(id),
                 TimeUnit.NANOSECONDS.toSeconds(RETRY_NANOS),
                 error);

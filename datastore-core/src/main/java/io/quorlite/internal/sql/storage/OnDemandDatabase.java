@@ -15,6 +15,8 @@ import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -267,11 +269,46 @@ final class OnDemandDatabase {
         leadingTerm.set(term);
     }
 
-    synchronized void follow() {
-        leadingTerm.set(0);
-        if (open != null) {
-            open.scheduler().close();
+    /** Stops accepting writes. Waits for the running statement without this object's lock, which the member's timer needs. */
+    void follow() {
+        OpenDatabase led;
+        synchronized (this) {
+            leadingTerm.set(0);
+            led = open;
+            if (led == null) {
+                return;
+            }
+            uses++;
         }
+        try {
+            led.scheduler().close();
+        } finally {
+            release();
+        }
+    }
+
+    /** Enforces the statement timeout, and suspends the database if the statement hangs. Does not block. */
+    void checkWriter() {
+        OpenDatabase now = open;
+        if (now == null) {
+            return;
+        }
+        try {
+            now.scheduler().deadline().check();
+        } catch (SQLException e) {
+            health.accept(e);
+        }
+        if (hasHungWriter() && !health.isSuspended()) {
+            health.accept(
+                    new TimeoutException(
+                            "a statement hangs beyond its timeout, probably in an application's function or an extension;"
+                                    + " the database resumes after the statement returns, or after the process is killed and started again"));
+        }
+    }
+
+    boolean hasHungWriter() {
+        OpenDatabase now = open;
+        return now != null && now.scheduler().deadline().isHung();
     }
 
     /** Waits until the database accepts writes on this member; see {@link LeadingTerm#await}. */

@@ -382,7 +382,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
 
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
     public boolean isResumeDue() {
-        return health.isSuspended() ? health.isRetryDue() : applier.hasSpaceToResume();
+        return health.isSuspended() ? health.isRetryDue() && !file.hasHungWriter() : applier.hasSpaceToResume();
     }
 
     /**

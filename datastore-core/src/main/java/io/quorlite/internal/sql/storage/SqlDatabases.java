@@ -466,6 +466,11 @@ public final class SqlDatabases implements AutoCloseable {
         databases.values().forEach(SqlDatabase::retryCheckpoint);
     }
 
+    /** Suspends each database whose write connection hangs in a statement. Call it every second. Does not block. */
+    public void checkWriters() {
+        databases.values().forEach(database -> database.file().checkWriter());
+    }
+
     /** Closes the files of idle databases. Should be called periodically, from any thread. */
     public void closeIdle() {
         databases.values().forEach(database -> database.file().closeIfIdleLater(SqlDatabase.IDLE_NANOS_MAX));

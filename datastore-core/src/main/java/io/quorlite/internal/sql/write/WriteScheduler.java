@@ -4,6 +4,7 @@ import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.statement.WriterDeadline;
 import io.quorlite.internal.sql.write.ScheduledTransaction.Call;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.util.concurrent.TimeUnit;
@@ -172,6 +173,11 @@ public final class WriteScheduler {
     SqlFailure fail(Throwable cause) {
         update(() -> state.releaseBrokenConnection(cause));
         return WriteState.brokenFailure();
+    }
+
+    /** Returns the deadline of the statement on the write connection. Takes no lock. */
+    public WriterDeadline deadline() {
+        return replica.writer().deadline();
     }
 
     /** Cancels the transaction's running or queued statement, if any. May be called from any thread. */
