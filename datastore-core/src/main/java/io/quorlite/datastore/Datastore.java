@@ -22,6 +22,7 @@ import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.MemberNode;
 import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.sql.storage.EmbeddedNodes;
+import io.quorlite.internal.storage.directory.StorePresence;
 import io.quorlite.internal.storage.sqlite.SqliteVersion;
 import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.members.Alarms;
@@ -134,6 +135,11 @@ public final class Datastore implements AutoCloseable {
 
     static Datastore open(DatastoreConfig config, HostSettings host, long invitedClusterId) throws IOException {
         HeapBudget.requireValid();
+        if (config.invitation() == null && StorePresence.in(config.directory()) == StorePresence.LOST) {
+            throw new IOException(
+                    "the member in " + config.directory()
+                            + " has lost its databases and its Raft log, and would start empty; put them back, restore a backup, or use an empty directory");
+        }
         var port = host.peerPort();
         MemberNode node = MemberNode.open(
                 config,

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.support.FileTrees;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
+import io.quorlite.testing.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -170,5 +175,19 @@ class DataDirectoryTest {
 
     private static Member member(String name, int port) {
         return new Member(0, name, new PeerAddress("127.0.0.1", port), false);
+    }
+
+    @Test
+    @Full
+    void storeWithoutItsDatabasesAndLogDoesNotOpenEmpty() throws Exception {
+        DatastoreConfig config = DatastoreConfig.inDirectory(temp);
+        try (Datastore store = Datastore.open(config)) {
+            store.checkLinearizable().get();
+            Polling.await("the cluster version", () -> DataDirectory.hasSecondFormat(temp));
+        }
+        FileTrees.delete(temp.resolve("db"));
+        FileTrees.delete(temp.resolve("raft"));
+
+        assertThatThrownBy(() -> Datastore.open(config).close()).hasMessageContaining("would start empty");
     }
 }
