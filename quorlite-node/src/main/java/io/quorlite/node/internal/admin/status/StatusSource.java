@@ -351,7 +351,7 @@ public final class StatusSource implements AutoCloseable {
         if (query != null) {
             return withFallback(member, () -> {
                 try {
-                    return ClusterSummary.MemberResponse.of(query.statusOf(member));
+                    return ifOfThisCluster(query.statusOf(member));
                 } catch (IOException | AgentException e) {
                     return ClusterSummary.MemberResponse.failed(ErrorTranslator.describe(e));
                 }
@@ -363,7 +363,7 @@ public final class StatusSource implements AutoCloseable {
         AdminClient client = new AdminClient(Endpoint.parse("https://" + nodeRecord.admin()), node.tls());
         return withFallback(member, () -> {
             try {
-                return ClusterSummary.MemberResponse.of(client.nodeStatus(MEMBER_TIMEOUT));
+                return ifOfThisCluster(client.nodeStatus(MEMBER_TIMEOUT));
             } catch (AgentException e) {
                 String message = String.valueOf(e.getMessage());
                 int reason = message.indexOf("not reachable: ");
@@ -385,6 +385,14 @@ public final class StatusSource implements AutoCloseable {
                         : queryOverRaft(member)
                                 .thenApply(
                                         second -> new ClusterSummary.MemberResponse(second.status(), first.failure())));
+    }
+
+    /** Rejects the status of a node that has a member's address, and possibly its certificate, but runs another cluster. */
+    private ClusterSummary.MemberResponse ifOfThisCluster(NodeStatus status) {
+        return status.clusterId().equals(NodeRecord.hex(node.store().status().clusterId()))
+                ? ClusterSummary.MemberResponse.of(status)
+                : ClusterSummary.MemberResponse.failed("the node at its address runs another cluster, "
+                        + status.clusterId() + "; stop that node, and replace the member");
     }
 
     private @Nullable NodeRecord nodeRecord(long memberId) {

@@ -86,6 +86,20 @@ class StatusSourceTest {
         }
     }
 
+    @Test
+    void nodeOfAnotherClusterAtAMembersAddressIsNotThatMember() throws Exception {
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("own")));
+                Datastore other = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("other")));
+                StatusSource foreign = new StatusSource(node(other, "127.0.0.1:1"));
+                StatusSource status = new StatusSource(node(store, "127.0.0.1:1"), member -> foreign.local())) {
+            MemberStatus member = status.cluster().members().get(0);
+
+            assertThat(member.state()).isEqualTo("down");
+            assertThat(member.message())
+                    .contains("another cluster", foreign.local().clusterId());
+        }
+    }
+
     private static void drop(Socket call) {
         try {
             call.getOutputStream().write(0);
