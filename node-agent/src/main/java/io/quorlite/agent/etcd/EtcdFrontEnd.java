@@ -196,7 +196,7 @@ final class EtcdFrontEnd implements FrontEnd {
                 || System.getenv(SalvageRequest.VARIABLE) != null) {
             probes = new StartingProbes(listeners.probes(), hasEtcdData);
         }
-        StartupSalvage.runIfRequested(folder);
+        StartupSalvage.runIfRequested(folder, this::withData);
         boolean wiped = Placeholder.isMissing(folder.root()) && !isFirstStart();
         Takeover.run(folder.root(), setup(flags), peers.client(), peers.routes(), () -> PeerServer.start(peers));
         moveAsideIfReplaced(wiped);
@@ -207,6 +207,20 @@ final class EtcdFrontEnd implements FrontEnd {
             DirectoryStart.retireMember(folder, "this member has lost its data");
         }
         return founder.hasRestored();
+    }
+
+    /** Omits the replicas that list no members, because a replica without data also listens on its peer port. */
+    private List<Member> withData(List<Member> others) throws InterruptedException {
+        List<Member> found = new ArrayList<>();
+        for (Member other : others) {
+            if (replicas.isEmpty()
+                    || !new EtcdReplicas(listeners.peers())
+                            .listings(List.of(other.peerAddress()))
+                            .isEmpty()) {
+                found.add(other);
+            }
+        }
+        return found;
     }
 
     @Override

@@ -64,4 +64,30 @@ class EtcdAdviceIT {
             assertThat(member.agent(3, "status")).contains("not running");
         }
     }
+
+    @Test
+    void acceptanceExpiresIfTheMemberContinuesInItsCluster() throws Exception {
+        try (EtcdProcess one = new EtcdProcess(folder, "one");
+                EtcdProcess two = new EtcdProcess(folder, "two")) {
+            String cluster = "--initial-cluster=one=" + one.peerUrl + ",two=" + two.peerUrl;
+            one.start(cluster);
+            two.start(cluster).awaitReady();
+            one.awaitReady();
+            one.environment.put("QUORLITE_SALVAGE", wordAfter("QUORLITE_SALVAGE=", one.agent(9, "recover salvage")));
+            two.kill();
+            one.kill();
+            one.start(cluster).awaitOutput("and restart");
+            one.environment.put("QUORLITE_SALVAGE", wordAfter("change the variable to ", one.output()));
+            two.start(cluster).awaitReady();
+            one.awaitReady();
+            two.kill();
+            one.kill();
+
+            one.start(cluster).awaitOutput("nothing was salvaged");
+
+            one.environment.put("QUORLITE_SALVAGE", wordAfter("change the variable to ", one.output()));
+            one.kill();
+            one.start(cluster).awaitReady();
+        }
+    }
 }

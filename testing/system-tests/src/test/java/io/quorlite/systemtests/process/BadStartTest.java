@@ -131,7 +131,7 @@ class BadStartTest {
         assertThatThrownBy(() -> read(KEYS / 2)).hasMessage("DATA_LOSS: etcdserver: corrupt cluster");
 
         assertThat(read(KEYS / 2 + 1)).isEqualTo(value(KEYS / 2 + 1));
-        assertThat(node.output()).contains("fails its checksum", "node-agent restore");
+        assertThat(node.output()).contains("corrupt key ", "A salvage keeps");
         assertThat(node.isAlive()).isTrue();
     }
 

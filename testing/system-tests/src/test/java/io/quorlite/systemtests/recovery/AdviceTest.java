@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
+import io.quorlite.faults.cluster.Commands;
 import io.quorlite.faults.cluster.WallClock;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
@@ -90,6 +91,7 @@ class AdviceTest {
 
     @Test
     void statusNamesAClockThatIsYearsOff() throws Exception {
+        assumeTrue(Commands.has("cc"), "needs a C compiler");
         try (AgentCluster cluster = AgentCluster.of(1)) {
             WallClock clock = new WallClock(
                     WallClock.compile(cluster.folder()), cluster.folder().resolve("clock"));

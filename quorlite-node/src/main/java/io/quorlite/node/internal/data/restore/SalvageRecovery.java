@@ -6,6 +6,7 @@ import io.quorlite.internal.salvage.Losses;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.settings.Inventory;
@@ -70,8 +71,9 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
     }
 
     private AgentException noSpace(long freeBytes) throws IOException {
+        Path data = DataFile.DATABASES.in(folder.root());
         long dataBytes;
-        try (Stream<Path> files = Files.walk(folder.root().resolve("db"))) {
+        try (Stream<Path> files = Files.exists(data) ? Files.walk(data) : Stream.empty()) {
             dataBytes = files.mapToLong(file -> file.toFile().length()).sum();
         }
         return new AgentException(

@@ -1,13 +1,18 @@
 package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.datastore.LogPosition;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.internal.salvage.Salvage;
+import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SalvageRequest;
 import io.quorlite.node.internal.host.config.StartNotice;
 import io.quorlite.node.internal.runtime.CorruptionAdvice;
+import io.quorlite.node.internal.runtime.Peers;
+import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.replication.Member;
 import io.quorlite.server.internal.grpc.AuditLog;
 import java.io.IOException;
@@ -18,18 +23,29 @@ import org.slf4j.Logger;
 public final class StartupSalvage {
     private static final Logger LOG = Loggers.getLogger(StartupSalvage.class);
 
+    private static final int CONNECT_MILLIS = 3_000;
+
     private StartupSalvage() {}
 
-    /** Runs a requested salvage. If it is refused, the start continues with the old data, most of which the node may still serve. */
+    /** Selects the members that may be running with data. */
+    public interface PeerFilter {
+        List<Member> withData(List<Member> others) throws InterruptedException;
+    }
+
+    /** Runs a requested salvage, unless any process listens at another member's address. */
     public static void runIfRequested(DataFolder folder) throws IOException, InterruptedException {
+        runIfRequested(folder, others -> others);
+    }
+
+    /** Runs a requested salvage. If it is refused, the start continues with the old data, most of which the node may still serve. */
+    public static void runIfRequested(DataFolder folder, PeerFilter peers) throws IOException, InterruptedException {
         String value = System.getenv().getOrDefault(SalvageRequest.VARIABLE, "");
         SalvageRequest request =
                 value.isEmpty() ? null : SalvageRequest.of(folder).orElse(null);
         if (request == null) {
             return;
         }
-        boolean accepted = value.equals(request.acceptingLoss());
-        if (!accepted && !value.equals(request.lossless())) {
+        if (!value.startsWith(request.lossless())) {
             LOG.warn(
                     "ignoring {}, because '{}' does not name this member and its current cluster. Remove the variable after the salvage",
                     SalvageRequest.VARIABLE,
@@ -39,14 +55,25 @@ public final class StartupSalvage {
         List<Member> others = CorruptionAdvice.others(folder);
         LOG.warn("salvaging this node's data, as {} requests", SalvageRequest.VARIABLE);
         StartNotice.post(folder, "it is salvaging its data");
-        try (SalvageRecovery salvage = new SalvageRecovery(folder, new Salvage(folder.root()).position())) {
-            StoppedRestore.requireStopped(others, "");
+        LogPosition position = new Salvage(folder.root()).position();
+        String accepting =
+                request.acceptingLoss(others.stream().anyMatch(other -> !other.learner()), position.lastIndex());
+        boolean accepted = value.equals(accepting);
+        try (SalvageRecovery salvage = new SalvageRecovery(folder, position)) {
+            for (Member other : peers.withData(others)) {
+                if (Peers.acceptsConnections(other.peerAddress(), CONNECT_MILLIS)) {
+                    LOG.error(
+                            "nothing was salvaged, because {} is running and would continue as the old cluster",
+                            other.name());
+                    return;
+                }
+            }
             RecoverySequence.Report report =
                     RecoverySequence.run(salvage, () -> !logLosses(salvage, others) || accepted);
             if (salvage.oldData() == null) {
                 LOG.error(
                         "nothing was salvaged. To accept these losses, change the variable to {} and restart",
-                        request.acceptingLoss());
+                        accepting);
                 return;
             }
             AuditLog.ofNode("salvage", value);
@@ -55,8 +82,12 @@ public final class StartupSalvage {
                     "salvaged the data into a new cluster; the old files were moved to {}. Remove {}",
                     salvage.oldData(),
                     SalvageRequest.VARIABLE);
-        } catch (AgentException refused) {
-            LOG.error("nothing was salvaged: {}", refused.text().replace('\n', ' '));
+        } catch (IOException | AgentException | StorageException e) {
+            LOG.error(
+                    "the salvage failed: {}",
+                    ErrorTranslator.toAgentException(e).text().replace('\n', ' '));
+            var unused = DirectoryStart.settle(folder); // the failure may have interrupted the move of the files
+
         } finally {
             StartNotice.withdraw(folder);
         }

@@ -17,8 +17,12 @@ public record SalvageRequest(String name, long clusterId) {
         return name + "@" + MemberIdentity.hex(clusterId);
     }
 
-    public String acceptingLoss() {
-        return lossless() + "+accept-data-loss";
+    /**
+     * Returns the value that accepts the losses. With other voters, the value names the end of the log. If those voters repair the
+     * member instead, its log grows, so a forgotten value cannot split the cluster later.
+     */
+    public String acceptingLoss(boolean hasOtherVoters, long lastIndex) {
+        return lossless() + "+accept-data-loss" + (hasOtherVoters ? "-at-" + lastIndex : "");
     }
 
     /** Returns the instructions for a node that cannot be stopped for a command, as in a container. */

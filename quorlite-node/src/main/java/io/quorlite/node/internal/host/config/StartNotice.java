@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.host.config;
 
+import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -30,7 +31,7 @@ public final class StartNotice {
         try {
             FileChannel channel = POSTED.get(file);
             if (channel == null) {
-                Files.createDirectories(folder.run());
+                Files.createDirectories(folder.run(), FileModes.of("rwx------"));
                 channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 if (channel.tryLock() == null) {
                     channel.close();
