@@ -55,7 +55,7 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
                 messages.add(snapshotMessage(needingSnapshot.get(name), memberCount));
             }
             if (needingSpace.containsKey(name)) {
-                messages.add(diskSpaceMessage(needingSpace.get(name)));
+                messages.add(pauseMessage(needingSpace.get(name)));
             }
             summaries.add(new DatabaseSummary(
                     name,
@@ -82,8 +82,9 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
                         + (memberNames.size() == 1 ? " needs" : " need") + " a snapshot from another node";
     }
 
-    private static String diskSpaceMessage(List<String> memberNames) {
+    private static String pauseMessage(List<String> memberNames) {
         return String.join(", ", memberNames.stream().sorted().toList())
-                + (memberNames.size() == 1 ? " is waiting for free disk space" : " are waiting for free disk space");
+                + (memberNames.size() == 1 ? " is waiting for free disk space" : " are waiting for free disk space")
+                + ", for a hung statement, or for a retry after an error; see the log";
     }
 }

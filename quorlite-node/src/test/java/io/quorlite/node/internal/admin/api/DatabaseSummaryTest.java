@@ -23,7 +23,8 @@ class DatabaseSummaryTest {
 
     @Test
     void reportsMemberWaitingForDiskSpace() {
-        assertThat(message(3, INTACT, NEEDS_SPACE, INTACT)).isEqualTo("n2 is waiting for free disk space");
+        assertThat(message(3, INTACT, NEEDS_SPACE, INTACT))
+                .startsWith("n2 is waiting for free disk space, for a hung statement");
         assertThat(message(3, INTACT, INTACT, INTACT)).isEmpty();
     }
 
