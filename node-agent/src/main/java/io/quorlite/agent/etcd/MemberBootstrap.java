@@ -89,10 +89,10 @@ record MemberBootstrap(
         });
         InitialCluster cluster = InitialCluster.of(flags, port.usesTls());
         String token = flags.text(INITIAL_CLUSTER_TOKEN);
-        if (action == StartAction.JOIN) {
+        if (intent(flags) == StartIntent.ETCD_EXISTING) {
             return join(cluster, token, port);
         }
-        if (cluster.others().isEmpty()) {
+        if (cluster.others().isEmpty() && action != StartAction.JOIN) {
             StartNotice.post(folder, "it has no data, and is waiting to restore its backup, if there is one");
             try {
                 founder.await(

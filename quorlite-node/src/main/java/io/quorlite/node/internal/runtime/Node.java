@@ -181,6 +181,9 @@ public final class Node implements AutoCloseable {
         ActivityLog activity = components.add(
                 ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         status.reportFsyncs(activity::fsyncs);
+        if (security == null) {
+            activity.repeat(new PeerRecorder(folder, store));
+        }
         activity.repeat(server.usage().counters()::tick);
         activity.repeat(() -> status.space().newWarning().ifPresent(text -> activity.record(Event.Kind.TROUBLE, text)));
         BackupRoute backups = new BackupRoute(

@@ -24,7 +24,7 @@ public sealed interface DirectoryState {
 
     /** Traces of a member whose store cannot be opened.
      *
-     * @param hadPeers whether the node knows other members; only a node with a cluster CA records them
+     * @param hadPeers whether the node knows other members
      * @param remains whether Raft files or databases are left, which may be newer than any backup */
     record Lost(boolean removed, boolean hadPeers, boolean remains) implements DirectoryState {}
 }

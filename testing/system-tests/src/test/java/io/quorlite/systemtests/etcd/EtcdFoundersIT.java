@@ -142,6 +142,7 @@ class EtcdFoundersIT {
     void memberWithoutItsDataDoesNotFoundAgainAndCanBeAddedAgain() throws Exception {
         serve(m1, m2, m3);
         m1.etcdctl("put key value");
+        Waiting.until("the list of peers", EtcdProcess.LIMIT, () -> Files.exists(m3.directory.resolve("peers")));
         String id = m1.etcdctl("member list")
                 .lines()
                 .filter(line -> line.contains(" m3,"))
@@ -157,6 +158,12 @@ class EtcdFoundersIT {
         start(m3);
         assertThat(m3.awaitExit()).isOne();
         assertThat(m3.output()).contains("has lost its data", "etcdctl member remove");
+        // With only itself in its flags, as kubeadm's first member has, a restoring node would wait for this target.
+        m3.environment.put(
+                "NODE_AGENT_BACKUP_CONTINUOUS_TARGET",
+                folder.resolve("unmounted").toString());
+        assertThat(m3.start().awaitExit()).isOne();
+        m3.environment.remove("NODE_AGENT_BACKUP_CONTINUOUS_TARGET");
 
         serve(m1, m2);
         m1.etcdctl("member remove " + id);
