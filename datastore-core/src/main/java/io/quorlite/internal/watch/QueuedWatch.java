@@ -24,6 +24,9 @@ public final class QueuedWatch implements WatchStream {
     private static final long QUEUED_BYTES_MAX = 1 << 20;
     private static final int EVENT_OVERHEAD_BYTES = 256;
 
+    /** The time after which a busy stream yields to the executor's other tasks. */
+    private static final long SLICE_NANOS = 5_000_000;
+
     /** A call of the sink. {@code eventBytes} is 0 for a call that the sink must accept even if it is not ready. */
     private record Call(Runnable action, long eventBytes) {}
 
@@ -98,9 +101,14 @@ public final class QueuedWatch implements WatchStream {
     }
 
     private void drain() {
+        long begunNanos = System.nanoTime();
         try {
             for (Runnable step = next(); step != null; step = next()) {
                 step.run();
+                if (System.nanoTime() - begunNanos >= SLICE_NANOS) {
+                    executor.execute(this::drain);
+                    return;
+                }
             }
         } catch (Throwable e) {
             finish(() -> sink.fail(e));

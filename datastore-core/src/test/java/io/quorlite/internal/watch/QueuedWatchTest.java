@@ -63,6 +63,7 @@ class QueuedWatchTest {
         final List<Throwable> failures = new ArrayList<>();
         int credit;
         int received;
+        long workNanos;
 
         @Override
         public boolean isReady() {
@@ -71,6 +72,10 @@ class QueuedWatchTest {
 
         @Override
         public void deliver(WatchMessage message) {
+            long begunNanos = System.nanoTime();
+            while (System.nanoTime() - begunNanos < workNanos) {
+                Thread.onSpinWait();
+            }
             assertThat(credit--).isPositive();
             assertThat(((WatchMessage.Events) message)
                             .events()
@@ -117,6 +122,36 @@ class QueuedWatchTest {
             }
             assertThat(receiver.failures).as("seed %d", seed).isEmpty();
             assertThat(receiver.received).as("seed %d", seed).isEqualTo(EVENTS);
+        }
+    }
+
+    @Test
+    void aBusySinkLetsOtherTasksRunBeforeItsBacklogEnds() {
+        Deque<Runnable> tasks = new ArrayDeque<>();
+        Source source = new Source();
+        Receiver receiver = new Receiver();
+        receiver.credit = EVENTS;
+        receiver.workNanos = 1_000_000;
+        try (WatchStream stream = QueuedWatch.open(
+                receiver,
+                inlet -> {
+                    source.inlet = inlet;
+                    return source;
+                },
+                tasks::add)) {
+            source.published = EVENTS;
+            source.send();
+
+            tasks.remove().run();
+            assertThat(receiver.received).isLessThan(EVENTS);
+            stream.sinkReady();
+
+            while (!tasks.isEmpty()) {
+                assertThat(tasks).hasSize(1);
+                tasks.remove().run();
+            }
+            assertThat(receiver.failures).isEmpty();
+            assertThat(receiver.received).isEqualTo(EVENTS);
         }
     }
 }
