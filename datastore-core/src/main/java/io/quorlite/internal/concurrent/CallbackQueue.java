@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ final class CallbackQueue implements Executor {
     /** The time after which a callback that computes counts as blocked, because it may be spinning until a later callback has run. */
     private static final long SPIN_MILLIS = 5_000;
 
+    /** The consecutive checks that must find a callback blocked before it is overtaken. One check may hit a log write or a class load. */
+    private static final int BLOCKED_CHECKS_MIN = 3;
+
     private static final long CHECK_MILLIS = 10;
     private static final long OVERDUE_CHECK_MILLIS = 1;
     private static final int THREADS_MAX = 1_024;
@@ -36,10 +40,12 @@ final class CallbackQueue implements Executor {
     /** A thread that takes tasks from the queue. */
     private static final class Taker {
         volatile @Nullable Thread thread; // null until the thread has started
-        long taskMillis; // how long the checks have seen the current task; -1 until the first check sees that task
+        long taskMillis = -1; // how long the checks have seen the current task; -1 before the first check
+        long blockedChecks; // the consecutive checks that found the current task blocked
     }
 
     private final String threadPrefix;
+    private final Predicate<Thread> blocked;
     private final ThreadPoolExecutor threads;
     private final ScheduledThreadPoolExecutor watchdog;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -54,6 +60,11 @@ final class CallbackQueue implements Executor {
     private int unfinished;
 
     CallbackQueue(String name) {
+        this(name, CallbackQueue::isBlocked);
+    }
+
+    CallbackQueue(String name, Predicate<Thread> blocked) {
+        this.blocked = blocked;
         threadPrefix = name + "-callback-";
         threads = new ThreadPoolExecutor(
                 0,
@@ -98,6 +109,7 @@ final class CallbackQueue implements Executor {
 
     private synchronized @Nullable Runnable take(Taker self) {
         self.taskMillis = -1;
+        self.blockedChecks = 0;
         unfinished--;
         notifyAll();
         if (taker == self && waiting.isEmpty()) {
@@ -125,13 +137,15 @@ final class CallbackQueue implements Executor {
         }
         if (taker == null) {
             startTaker();
-        } else if (taker.taskMillis < 0) {
-            taker.taskMillis = 0;
         } else {
-            taker.taskMillis += elapsedMillis;
-            if (taker.taskMillis >= SPIN_MILLIS || isBlocked(taker.thread)) {
-                blockedMillis += elapsedMillis;
-                if (isOverdue()) {
+            long seenMillis = taker.taskMillis < 0 ? 0 : elapsedMillis;
+            taker.taskMillis = Math.max(0, taker.taskMillis) + seenMillis;
+            Thread thread = taker.thread;
+            boolean stalled = taker.taskMillis >= SPIN_MILLIS || (thread != null && blocked.test(thread));
+            taker.blockedChecks = stalled ? taker.blockedChecks + 1 : 0;
+            if (stalled) {
+                blockedMillis += seenMillis;
+                if (isOverdue() && taker.blockedChecks >= BLOCKED_CHECKS_MIN) {
                     startTaker();
                 }
             }
@@ -140,10 +154,7 @@ final class CallbackQueue implements Executor {
     }
 
     /** Returns whether a thread waits. A thread that waits for I/O is runnable, but in a native method outside the JDK's packages for computation. */
-    private static boolean isBlocked(@Nullable Thread thread) {
-        if (thread == null) {
-            return false;
-        }
+    private static boolean isBlocked(Thread thread) {
         if (thread.getState() != Thread.State.RUNNABLE) {
             return true;
         }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -91,5 +92,36 @@ class CallbackQueueTest {
         queue.execute(() -> release.complete(true));
 
         assertThat(release).succeedsWithin(Duration.ofSeconds(50));
+    }
+
+    @Test
+    void anOverdueBacklogDoesNotOvertakeACallbackThatBlocksOnlyBriefly() {
+        CompletableFuture<Thread> stuck = new CompletableFuture<>();
+        CompletableFuture<Boolean> sampled = new CompletableFuture<>();
+        CompletableFuture<Boolean> inOrder = new CompletableFuture<>();
+        AtomicInteger samples = new AtomicInteger();
+        CallbackQueue scripted = new CallbackQueue("scripted", thread -> {
+            if (thread.equals(stuck.join())) {
+                return true;
+            }
+            if (samples.incrementAndGet() == 30) {
+                sampled.complete(true);
+            }
+            return samples.get() % 3 != 0;
+        });
+        try {
+            scripted.execute(() -> {
+                stuck.complete(Thread.currentThread());
+                release.join();
+            });
+            scripted.execute(sampled::join);
+            scripted.execute(() -> inOrder.complete(sampled.isDone()));
+
+            assertThat(inOrder).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
+        } finally {
+            sampled.complete(true);
+            release.complete(true);
+            scripted.finish();
+        }
     }
 }
