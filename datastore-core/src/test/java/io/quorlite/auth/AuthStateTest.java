@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.auth.AuthException.Kind;
 import io.quorlite.auth.Permission.Access;
+import io.quorlite.internal.auth.AuthRecords;
+import io.quorlite.internal.auth.User;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -153,5 +156,17 @@ class AuthStateTest {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         AuthException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+    }
+
+    @Test
+    void aUserRecordOfAnEarlierReleaseDoesNotDateTheCreationToThePasswordChange() {
+        User old = AuthRecords.decodeUser("alice", Bytes.utf8("changed 9\npassword hash\n"));
+        User added = new User("alice", 9, 9, "hash", List.of());
+
+        assertThat(old.created()).isZero();
+        for (User user : List.of(old, old.withPassword("next", 10), added, added.withPassword("next", 10))) {
+            assertThat(AuthRecords.decodeUser("alice", AuthRecords.encode(user)))
+                    .isEqualTo(user);
+        }
     }
 }

@@ -20,7 +20,7 @@ import java.util.Locale;
  *                   since REVISION           when authentication was enabled
  *                   root REVISION            when the role root was last deleted; 0 if never
  * auth/user/NAME    changed REVISION
- *                   created REVISION         absent if the same as changed
+ *                   created REVISION         absent if unknown
  *                   password HASH            absent if the user has no password
  *                   role REVISION NAME       one line per grant
  * auth/role/NAME    created REVISION
@@ -63,7 +63,7 @@ public final class AuthRecords {
 
     public static Bytes encode(User user) {
         StringBuilder text = new StringBuilder("changed " + user.changed() + "\n");
-        if (user.created() != user.changed()) {
+        if (user.created() != 0) {
             text.append("created ").append(user.created()).append('\n');
         }
         if (user.password() != null) {
@@ -77,7 +77,7 @@ public final class AuthRecords {
     }
 
     public static User decodeUser(String name, Bytes value) {
-        long created = Long.MAX_VALUE;
+        long created = 0;
         long changed = 0;
         String password = null;
         List<Grant> grants = new ArrayList<>();
@@ -90,7 +90,7 @@ public final class AuthRecords {
                 default -> {}
             }
         }
-        return new User(name, Math.min(created, changed), changed, password, grants);
+        return new User(name, created, changed, password, grants);
     }
 
     public static Bytes encode(AuthRole role) {
