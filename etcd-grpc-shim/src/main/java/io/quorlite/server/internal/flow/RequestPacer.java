@@ -39,8 +39,14 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
     /** How long an admitted write counts against the budget at most, so that a slow client or a lost quorum cannot block the queue. */
     private static final long ADMISSION_MILLIS = 1_000;
 
-    /** The time within which an admitted write must arrive. Otherwise the write is late, and its connection is slow. */
+    /** The time within which an admitted write must arrive. Otherwise the write is late. */
     private static final long UPLOAD_MILLIS = 100;
+
+    /** The number of consecutive late writes that make a connection slow. A single one may be a pause of the client. */
+    private static final int SLOW_STREAK = 2;
+
+    /** The size up to which a slow connection's write uses the fast lane, unless a late write is still arriving. */
+    private static final int MODEST_BYTES = 256 << 10;
 
     private static final List<AsciiString> WRITES =
             List.of(AsciiString.of("/etcdserverpb.KV/Put"), AsciiString.of("/etcdserverpb.KV/Txn"));
@@ -60,8 +66,8 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
 
     private boolean connectionOpened;
 
-    /** Whether this connection uses the slow lane: from a late write until a write arrives in time while none is late. */
-    private boolean slow;
+    /** The number of late writes since a write last arrived in time while none was late. */
+    private long lateStreak;
 
     private int lateWrites;
 
@@ -173,6 +179,7 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
         }
 
         void request() {
+            boolean slow = lateWrites > 0 || (lateStreak >= SLOW_STREAK && bytes > MODEST_BYTES);
             lane = slow ? budget.slow : budget.fast;
             lane.request(this);
         }
@@ -202,7 +209,7 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
         private void markLate() {
             late = true;
             lateWrites++;
-            slow = true;
+            lateStreak++;
             if (expiry != null && lane == budget.fast && budget.slow.tryAdopt(bytes)) {
                 lane = budget.slow;
                 budget.fast.release(bytes);
@@ -212,7 +219,9 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
         void received(int more) {
             receivedBytes += more;
             if (receivedBytes >= bytes && upload != null) {
-                slow = lateWrites > 0;
+                if (lateWrites == 0) {
+                    lateStreak = 0;
+                }
                 endUpload();
             }
         }

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RequestPacerTest {
     private static final int MIB = 1 << 20;
@@ -42,6 +44,10 @@ class RequestPacerTest {
 
         /** Begins {@code count} puts of 1 MiB. */
         Uploader announce(int count) throws Http2Exception {
+            return announce(count, MIB);
+        }
+
+        Uploader announce(int count, int bytes) throws Http2Exception {
             for (int i = 0; i < count; i++) {
                 Http2Stream put = handler.connection().remote().createStream(2 * puts.size() + 1, false);
                 puts.add(put);
@@ -56,7 +62,7 @@ class RequestPacerTest {
                                 false,
                                 0,
                                 false);
-                send(put, Unpooled.buffer().writeByte(0).writeInt(MIB - PREFIX_BYTES), false);
+                send(put, Unpooled.buffer().writeByte(0).writeInt(bytes - PREFIX_BYTES), false);
             }
             elapse(0);
             return this;
@@ -135,14 +141,33 @@ class RequestPacerTest {
 
     @Test
     void aConnectionIsFastAgainAfterAPromptUpload() throws Exception {
-        Uploader paused = new Uploader().announce(1);
-        elapse(100);
-        paused.upload(paused.puts.get(0));
-        paused.announce(1).upload(paused.puts.get(1));
+        Uploader paused = afterLateUploads(2);
+        paused.announce(1).upload(paused.puts.get(2));
         paused.puts.forEach(Http2Stream::close);
         new Uploader().announce(32);
         elapse(100);
 
         assertThat(paused.announce(1).admitted()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1024, 1", "2, 200, 1", "2, 1024, 0"})
+    void onlyALargePutAfterRepeatedLateUploadsWaitsForASlowUploader(int late, int kib, int admitted) throws Exception {
+        Uploader client = afterLateUploads(late);
+        new Uploader().announce(32);
+        elapse(100);
+
+        assertThat(client.announce(1, kib << 10).admitted()).hasSize(admitted);
+    }
+
+    private Uploader afterLateUploads(int count) throws Http2Exception {
+        Uploader client = new Uploader();
+        for (int i = 0; i < count; i++) {
+            client.announce(1);
+            elapse(100);
+            client.upload(client.puts.get(i));
+            client.puts.get(i).close();
+        }
+        return client;
     }
 }
