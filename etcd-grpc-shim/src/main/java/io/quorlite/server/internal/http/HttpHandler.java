@@ -77,6 +77,15 @@ final class HttpHandler extends ChannelDuplexHandler {
         this.closesIdle = closesIdle;
     }
 
+    /** Restarts the idle timer for an incomplete request, whose duration {@link HttpBodyAggregator} limits. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (closesIdle && !serving) {
+            idle.restart(ctx);
+        }
+        ctx.fireChannelReadComplete();
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object request) {
         idle.cancel();

@@ -12,8 +12,12 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.quorlite.server.CallCounts;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -96,5 +100,31 @@ class HttpBodyAggregatorTest {
 
     private static void send(EmbeddedChannel connection, String text) {
         connection.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
+    }
+
+    @Test
+    void aRequestThatBeginsJustBeforeTheIdleTimeoutGetsTheRequestTimeout() {
+        HttpServerContext shared = new HttpServerContext(
+                new HttpPaths(Map.of()),
+                new HttpMethods(List.of(), List.of()),
+                new CorsPolicy(Set.of()),
+                memory,
+                new CallCounts(),
+                PART_BYTES);
+        connection.pipeline().addLast(new HttpHandler(shared, true));
+        connection.freezeTime();
+        begin();
+        connection.writeInbound(LastHttpContent.EMPTY_LAST_CONTENT);
+        connection.advanceTimeBy(179, TimeUnit.SECONDS);
+
+        begin();
+        connection.advanceTimeBy(REQUEST_SECONDS - 1, TimeUnit.SECONDS);
+        connection.runPendingTasks();
+        assertThat(connection.isOpen()).isTrue();
+
+        connection.advanceTimeBy(1, TimeUnit.SECONDS);
+        connection.runPendingTasks();
+        assertThat(connection.isOpen()).isFalse();
+        connection.releaseOutbound();
     }
 }
