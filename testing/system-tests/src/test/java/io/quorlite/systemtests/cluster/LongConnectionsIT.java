@@ -60,6 +60,7 @@ class LongConnectionsIT {
                     second.awaitClosed();
                 }
                 assertThat(peerLogs(cluster)).containsPattern(PEER_CLOSED + ".*no longer trusted");
+                TimeUnit.SECONDS.sleep(5); // peers close their connections up to 2 s after the last node drops the CA
                 node.awaitStatus(AgentNode.OK);
                 try (BusyConnections third = connect(cluster, 2, "third")) {
                     keepBusy(begunNanos, 360, third);
