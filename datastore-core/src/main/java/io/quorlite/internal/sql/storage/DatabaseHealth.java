@@ -7,6 +7,7 @@ import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,9 +84,20 @@ final class DatabaseHealth implements Consumer<Throwable> {
                 Long.toHexString(id),
                 TimeUnit.NANOSECONDS.toSeconds(RETRY_NANOS),
                 error);
-        stopApplying.run();
         suspendedNanos = System.nanoTime();
         suspendedBy = error;
+        stopApplying.run(); // last, so that the reads that it wakes can report the error
+    }
+
+    /** Logs a hung statement if it is new, and suspends the database unless this member leads. */
+    void reportHungWriter(boolean isNew, boolean leads) {
+        String reason = "a statement hangs beyond its timeout, probably in an application's function or an extension;"
+                + " the database resumes after the statement returns, or after the process is killed and started again";
+        if (!leads && !isSuspended()) {
+            suspend(new TimeoutException(reason));
+        } else if (isNew) {
+            log.error("the SQL database {} accepts no writes on this member: {}", Long.toHexString(id), reason);
+        }
     }
 
     boolean isSuspended() {

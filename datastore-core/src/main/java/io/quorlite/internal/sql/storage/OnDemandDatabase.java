@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -287,22 +286,20 @@ final class OnDemandDatabase {
         }
     }
 
-    /** Enforces the statement timeout, and suspends the database if the statement hangs. Does not block. */
-    void checkWriter() {
+    /** Enforces the statement timeout. A hung statement leaves a leader its reads, but suspends the database of a follower, which cannot apply the log. Does not block. */
+    void checkWriter(boolean leads) {
         OpenDatabase now = open;
         if (now == null) {
             return;
         }
+        boolean wasHung = hasHungWriter();
         try {
             now.scheduler().deadline().check();
         } catch (SQLException e) {
             health.accept(e);
         }
-        if (hasHungWriter() && !health.isSuspended()) {
-            health.accept(
-                    new TimeoutException(
-                            "a statement hangs beyond its timeout, probably in an application's function or an extension;"
-                                    + " the database resumes after the statement returns, or after the process is killed and started again"));
+        if (hasHungWriter()) {
+            health.reportHungWriter(!wasHung, leads);
         }
     }
 

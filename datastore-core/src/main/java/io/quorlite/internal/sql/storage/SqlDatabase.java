@@ -375,14 +375,14 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return health.needsSnapshot();
     }
 
-    /** Returns whether applying is paused, because the disk is full or after an error. The database serves no client until it is reopened. */
+    /** Returns whether applying is paused, by a full disk, an error or a hung statement. Only a leader with a hung statement still serves reads. */
     public boolean isPaused() {
-        return health.isOutOfSpace() || health.isSuspended();
+        return health.isOutOfSpace() || health.isSuspended() || file.hasHungWriter();
     }
 
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
     public boolean isResumeDue() {
-        return health.isSuspended() ? health.isRetryDue() && !file.hasHungWriter() : applier.hasSpaceToResume();
+        return !file.hasHungWriter() && (health.isSuspended() ? health.isRetryDue() : applier.hasSpaceToResume());
     }
 
     /**

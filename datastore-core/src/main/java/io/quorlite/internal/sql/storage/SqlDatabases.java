@@ -466,9 +466,9 @@ public final class SqlDatabases implements AutoCloseable {
         databases.values().forEach(SqlDatabase::retryCheckpoint);
     }
 
-    /** Suspends each database whose write connection hangs in a statement. Call it every second. Does not block. */
-    public void checkWriters() {
-        databases.values().forEach(database -> database.file().checkWriter());
+    /** Detects the write connections that hang in a statement. Call it every second. Does not block. */
+    public void checkWriters(boolean leads) {
+        databases.values().forEach(database -> database.file().checkWriter(leads));
     }
 
     /** Closes the files of idle databases. Should be called periodically, from any thread. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -33,14 +34,15 @@ class HungWriterTest {
     @TempDir
     private Path folder;
 
+    private DatastoreConfig.Builder configure(DatastoreConfig.Builder config, Duration timeout) {
+        return config.sqlStatementTimeout(timeout).sqlFunction("hang", 0, false, none -> {
+            entered.countDown();
+            return released.await(100, TimeUnit.SECONDS);
+        });
+    }
+
     private LoopbackCluster start(Duration timeout) throws Exception {
-        return new LoopbackCluster(
-                        folder,
-                        config -> config.sqlStatementTimeout(timeout).sqlFunction("hang", 0, false, none -> {
-                            entered.countDown();
-                            return released.await(100, TimeUnit.SECONDS);
-                        }))
-                .startAll();
+        return new LoopbackCluster(folder, config -> configure(config, timeout)).startAll();
     }
 
     private FutureTask<Long> hang(Datastore leader) throws Exception {
@@ -118,6 +120,25 @@ class HungWriterTest {
                 released.countDown();
             }
             assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+        }
+    }
+
+    @Test
+    void singleNodeReportsHungWriterAndStillServesReads() throws Exception {
+        try (Datastore store = Datastore.open(configure(DatastoreConfig.builder(folder), Duration.ofSeconds(1))
+                .build())) {
+            FutureTask<Long> write = hang(store);
+            try {
+                await(
+                        "a paused database",
+                        () -> store.databases().status().get(0).lacksRoom());
+                assertThat(value(store, "SELECT count(*) FROM t")).isZero();
+            } finally {
+                released.countDown();
+            }
+            assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+            assertThat(store.databases().status().get(0).lacksRoom()).isFalse();
+            assertThat(value(store, "INSERT INTO t VALUES (10) RETURNING a")).isEqualTo(10);
         }
     }
 }
