@@ -68,12 +68,19 @@ public final class EngineNode {
     public boolean start(QuorliteNodeOptions options, UnaryOperator<Timer> timers) {
         NodeManager.getInstance().addAddress(self.getEndpoint());
         PeerTransport transport = options.transport();
-        started = ScheduledRaftTimerFactory.startWithBackoff(
-                options.backoff(),
-                timers,
-                () -> transport == null
-                        ? node.init(options)
-                        : ReplicatorWakeUps.during(node.getGroupId(), transport, () -> node.init(options)));
+        try {
+            started = ScheduledRaftTimerFactory.startWithBackoff(
+                    options.backoff(),
+                    timers,
+                    () -> transport == null
+                            ? node.init(options)
+                            : ReplicatorWakeUps.during(node.getGroupId(), transport, () -> node.init(options)));
+        } catch (RuntimeException e) {
+            // An interrupt ends the election of an only voter with an exception. The node is then complete, and no
+            // other node can take its ID in this JVM until it has been stopped.
+            started = NodeManager.getInstance().get(node.getGroupId(), self) == node;
+            throw e;
+        }
         if (started) {
             startElectionTimer();
             appends = new DirectAppends(node, transport == null ? null : transport.eventLoop());
