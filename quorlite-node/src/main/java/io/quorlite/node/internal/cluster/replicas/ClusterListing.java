@@ -41,7 +41,11 @@ public record ClusterListing(
         try {
             if (store.recentReplication().leaderId() != 0) {
                 store.system().sync().get(SYNC_SECONDS, TimeUnit.SECONDS);
-                current = true;
+                // A snapshot's data may be ahead of its membership, which arrives with the log entries after the
+                // snapshot record.
+                long appliedIndex = store.status().appliedIndex();
+                current = store.status().replication().commitIndex() >= appliedIndex
+                        && !store.members().isEmpty();
             }
         } catch (ExecutionException | TimeoutException noQuorum) {
             // Return the possibly stale member list: a founding member that starts late needs it before there is a

@@ -79,13 +79,15 @@ public final class Replicas {
     }
 
     /**
-     * Returns whether this member is missing from a peer's member list that a quorum of its cluster has confirmed.
+     * Returns whether this member is missing from every peer's member list that a quorum of its cluster has confirmed.
      * Blocks.
      */
     public boolean isDropped(long clusterId, long memberId, ReplicaPeers client)
             throws IOException, InterruptedException {
-        return confirmedListings(clusterId, client).stream()
-                .anyMatch(listing -> listing.member(memberId).isEmpty());
+        List<ClusterListing> listings = confirmedListings(clusterId, client);
+        return !listings.isEmpty()
+                && listings.stream()
+                        .allMatch(listing -> listing.member(memberId).isEmpty());
     }
 
     /** Returns the peers' member lists that a quorum of the cluster has confirmed. Blocks. */

@@ -16,6 +16,30 @@ class ClusterListingTest {
     }
 
     @Test
+    void memberIsDroppedOnlyIfNoConfirmedListHasIt() throws Exception {
+        Replicas replicas = new Replicas(
+                "3",
+                Replicas.POD_NAME.matcher("db-0").results().findFirst().orElseThrow(),
+                PeerAddress.parse("db-0:2380"));
+        ReplicaPeers peers = new ReplicaPeers() {
+            @Override
+            public JoinResponse join(PeerAddress peer, int ordinal) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public List<ClusterListing> listings(List<PeerAddress> addresses) {
+                // release 0.5 sends an empty list while it installs its first snapshot
+                return List.of(new ClusterListing(9, List.of(), true, null), LISTING);
+            }
+        };
+
+        assertThat(replicas.isDropped(9, 1, peers)).isFalse();
+        assertThat(replicas.isDropped(9, 2, peers)).isTrue();
+        assertThat(replicas.isDropped(8, 2, peers)).isFalse();
+    }
+
+    @Test
     void anotherClusterHasAnotherTokenAndNoneOfTheFounders() {
         assertThat(LISTING.withToken("old").isOfOtherCluster("new", founder(2))).isTrue();
         assertThat(LISTING.withToken("old").isOfOtherCluster("old", founder(2)))
