@@ -1003,6 +1003,10 @@ paths:
           in: query
           description: A value for `backup.continuous.continues`, which is set after the restore.
           schema: {type: string}
+        - name: covers
+          in: query
+          description: A suffix for that value, which names the replaced changes, such as `.t1-523`.
+          schema: {type: string}
       requestBody:
         required: true
         content:

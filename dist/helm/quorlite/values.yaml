@@ -66,7 +66,7 @@ backup:
   endpoint: "" # the URL of an S3-compatible server; Amazon S3 by default
   region: ""
   retention: 7d
-  bootstrap: "" # if all volumes are empty: restore (the default), the number of a timeline, or empty
+  bootstrap: "" # if all volumes are empty: restore (the default), empty, a timeline's number, or a value from the first pod's log; applies once
   credentialsSecret: "" # a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
   passphraseSecret: "" # a Secret whose key passphrase encrypts the backup
 

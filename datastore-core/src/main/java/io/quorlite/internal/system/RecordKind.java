@@ -46,6 +46,7 @@ public enum RecordKind {
             "backup/time",
             "backup/drill",
             "backup/fork",
+            "backup/base",
             "restore/");
 
     /** The subject of a record. */

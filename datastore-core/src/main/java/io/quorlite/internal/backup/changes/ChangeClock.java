@@ -30,7 +30,7 @@ public final class ChangeClock {
         this.state = state;
         this.millis = millis;
         this.steadyMillis = steadyMillis;
-        this.marks = new AppliedMarks(mark(false));
+        this.marks = new AppliedMarks(mark(state.position(), false));
         this.unmarked = new ChangeCursor(log, marks);
     }
 
@@ -39,7 +39,7 @@ public final class ChangeClock {
      * after each batch.
      */
     void applied() {
-        marks.add(mark(true));
+        marks.add(mark(state.position(), true));
     }
 
     /**
@@ -47,14 +47,14 @@ public final class ChangeClock {
      * because it came with a snapshot, first creates one with the current time.
      */
     AppliedMark newest() {
-        if (state.position().appliedIndex() > marks.newest().index()) {
-            applied();
+        StorePosition position = state.finalPosition();
+        if (position != null && position.appliedIndex() > marks.newest().index()) {
+            marks.add(mark(position, true));
         }
         return marks.newest();
     }
 
-    private AppliedMark mark(boolean justApplied) {
-        StorePosition position = state.position();
+    private AppliedMark mark(StorePosition position, boolean justApplied) {
         long now = millis.getAsLong();
         return new AppliedMark(
                 position.appliedIndex(),

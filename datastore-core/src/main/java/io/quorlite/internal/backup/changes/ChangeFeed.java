@@ -86,6 +86,8 @@ public final class ChangeFeed implements AutoCloseable {
     /** The result of comparing a stored segment with this member's log. */
     public enum Comparison {
         SAME,
+        /** The segment is from another log, but the two logs differ only after the segment's last change. */
+        SAME_CHANGES,
         DIFFERENT,
         /** The log no longer has the segment's last entry. */
         UNKNOWN
@@ -224,8 +226,7 @@ public final class ChangeFeed implements AutoCloseable {
             long index = snapshots.copyTo(copy);
             // The SQL databases were copied after the keys, so they may be at later log indexes. Include the entries
             // applied up to now: replaying them brings the keys and all databases to the same index.
-            state.awaitVisible();
-            AppliedMark last = clock.newest();
+            AppliedMark last = awaitNewest();
             Range range = new Range(index, index < last.index() ? awaitStored(last) : last, recorded);
             if (markedIndex > index || log.isCompacted(markedIndex + 1)) {
                 range.lastChange = index; // the snapshot may include changes whose time the leader has not recorded yet
@@ -397,23 +398,36 @@ public final class ChangeFeed implements AutoCloseable {
     public Comparison compare(InputStream segment) throws IOException {
         DataInputStream in = new DataInputStream(new BufferedInputStream(segment, BUFFER_BYTES));
         var unused = ChangeFormat.readHeader(in, ChangeFormat.SEGMENT);
-        AppliedMark last = clock.newest();
+        AppliedMark last = awaitNewest();
         long lastIndex =
                 log.isCompacted(last.index()) ? last.index() : awaitStored(last).index();
         Comparison result = Comparison.UNKNOWN;
+        boolean unconfirmed = false; // whether the segment has a change after the last entry that matched
+        boolean diverged = false;
         ChangeFormat.Reader reader = new ChangeFormat.Reader(in);
         for (TimedEntry next = reader.next(); next != null; next = reader.next()) {
             CommittedEntry stored = next.entry();
-            if (stored.index() > lastIndex) {
+            diverged |= stored.index() > lastIndex;
+            CommittedEntry own = diverged || log.isCompacted(stored.index()) ? null : log.read(stored.index());
+            diverged |= own != null && (own.term() != stored.term() || !Arrays.equals(own.data(), stored.data()));
+            result = diverged ? Comparison.SAME_CHANGES : own == null ? Comparison.UNKNOWN : Comparison.SAME;
+            unconfirmed = result != Comparison.SAME
+                    && (unconfirmed || ClientChanges.needBackup(ClientChanges.proposalsOf(stored)));
+            if (diverged && unconfirmed) {
                 return Comparison.DIFFERENT;
             }
-            CommittedEntry own = log.isCompacted(stored.index()) ? null : log.read(stored.index());
-            if (own != null && (own.term() != stored.term() || !Arrays.equals(own.data(), stored.data()))) {
-                return Comparison.DIFFERENT;
-            }
-            result = own == null ? Comparison.UNKNOWN : Comparison.SAME;
         }
         return result;
+    }
+
+    /** Returns a mark that includes all entries applied so far. Waits while an online restore is being loaded. */
+    private AppliedMark awaitNewest() throws IOException {
+        long applied = position().appliedIndex();
+        while (appliedIndex() < Math.min(applied, state.position().appliedIndex())) {
+            requireOpen();
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return clock.newest();
     }
 
     private CommittedEntry read(long index) throws IOException {

@@ -47,6 +47,7 @@ public final class ChangeReplay implements AutoCloseable {
 
     private boolean segmentVerified = true; // whether a state hash in the latest segment matched the replay
     private boolean changedSinceGood;
+    private long goodIndex;
     private long goodRevision;
     private long goodMillis;
 
@@ -212,7 +213,7 @@ public final class ChangeReplay implements AutoCloseable {
         String problem = "after log entry " + appliedIndex() + ", the replayed data differs from the data that "
                 + origin.member() + " had";
         if (!pastMismatch) {
-            throw new HashMismatchException(problem, goodRevision, goodMillis);
+            throw new HashMismatchException(problem, goodIndex, goodRevision, goodMillis);
         }
         mismatch = problem;
         return true;
@@ -221,6 +222,7 @@ public final class ChangeReplay implements AutoCloseable {
     private void noteGood() {
         segmentVerified = true;
         changedSinceGood = false;
+        goodIndex = appliedIndex();
         goodRevision = revision();
         goodMillis = millis;
     }

@@ -10,9 +10,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.List;
 
-/** Reads the headers of stored base backups and segments, and merges segments. Stateless. */
+/** Reads the headers of stored base backups and segments, and compares and merges segments. Stateless. */
 public final class ChangeStreams {
     private ChangeStreams() {}
 
@@ -31,6 +32,33 @@ public final class ChangeStreams {
         ChangeFormat.Origin origin =
                 ChangeFormat.readHeader(new DataInputStream(in), isBase ? ChangeFormat.BASE : ChangeFormat.SEGMENT);
         return new Owner(origin.clusterId(), origin.history());
+    }
+
+    /** Returns whether two segments have different entries at one log index, and so come from two logs. */
+    public static boolean conflict(Segment one, Segment other) throws IOException {
+        try (InputStream leftIn = one.open();
+                InputStream rightIn = other.open()) {
+            ChangeFormat.Reader lefts = entriesOf(leftIn);
+            ChangeFormat.Reader rights = entriesOf(rightIn);
+            TimedEntry left = lefts.next();
+            TimedEntry right = rights.next();
+            while (left != null && right != null) {
+                int order = Long.compare(left.entry().index(), right.entry().index());
+                if (order == 0
+                        && !Arrays.equals(left.entry().data(), right.entry().data())) {
+                    return true;
+                }
+                left = order <= 0 ? lefts.next() : left;
+                right = order >= 0 ? rights.next() : right;
+            }
+            return false;
+        }
+    }
+
+    private static ChangeFormat.Reader entriesOf(InputStream segment) throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(segment));
+        var unused = ChangeFormat.readHeader(in, ChangeFormat.SEGMENT);
+        return new ChangeFormat.Reader(in);
     }
 
     /**

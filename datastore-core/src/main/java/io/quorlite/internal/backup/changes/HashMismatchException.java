@@ -9,13 +9,20 @@ import java.io.IOException;
 public final class HashMismatchException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final long goodIndex;
     private final long goodRevision;
     private final long goodMillis;
 
-    HashMismatchException(String message, long goodRevision, long goodMillis) {
+    HashMismatchException(String message, long goodIndex, long goodRevision, long goodMillis) {
         super(message);
+        this.goodIndex = goodIndex;
         this.goodRevision = goodRevision;
         this.goodMillis = goodMillis;
+    }
+
+    /** Returns the log index of the last state whose hash was verified. */
+    public long goodIndex() {
+        return goodIndex;
     }
 
     /** Returns the revision of the last state whose hash was verified. */

@@ -210,6 +210,7 @@ public final class ApplyBatch implements StoreState.Batch {
      * Returns whether the batch's last log entry is the final step of an online restore, so that the database must now
      * be replaced by the uploaded backup.
      */
+    @Override
     public boolean restoresBackup() {
         return loading;
     }

@@ -53,6 +53,11 @@ public final class StoreState implements AutoCloseable {
      */
     public interface Batch {
         void write(Store store, KvStateMachine machine);
+
+        /** Returns whether the written batch ends with a restore, which {@link StoreState#load} must complete. */
+        default boolean restoresBackup() {
+            return false;
+        }
     }
 
     private final Store.Factory stores;
@@ -67,6 +72,7 @@ public final class StoreState implements AutoCloseable {
     private volatile OpenedStore opened;
     private volatile boolean closed; // never reset; written under the lock "swapping"
     private volatile boolean failed;
+    private volatile boolean provisional; // during a batch, and until its restore is loaded; written under "writing"
     private volatile @Nullable DatastoreException outOfService;
     private volatile boolean corrupt;
     private boolean betweenDatabases; // old database closed, new one not yet open; guarded by both locks
@@ -241,11 +247,15 @@ public final class StoreState implements AutoCloseable {
     public void write(Batch batch) {
         requireService();
         writing.lock();
+        boolean loadPending = provisional;
         try {
             requireOpen();
+            provisional = true;
             batch.write(opened.store(), opened.machine());
             opened.machine().records().publish();
+            loadPending |= batch.restoresBackup();
         } finally {
+            provisional = loadPending;
             writing.unlock();
         }
     }
@@ -294,6 +304,7 @@ public final class StoreState implements AutoCloseable {
             ending.end(opened.store());
             opened = openStore(file);
             betweenDatabases = false;
+            provisional = false;
         } finally {
             swapping.writeLock().unlock();
             writing.unlock();
@@ -349,6 +360,7 @@ public final class StoreState implements AutoCloseable {
             verified.install(file);
             opened = openStore(file);
             betweenDatabases = false;
+            provisional = false;
             corrupt = false;
             lastKnown = null;
             divergedMarker.clear();
@@ -474,6 +486,12 @@ public final class StoreState implements AutoCloseable {
     public StorePosition position() {
         StorePosition known = lastKnown;
         return known != null ? known : opened.store().position();
+    }
+
+    /** Returns the position, or null while a restore may still change the revision at its applied index. */
+    public @Nullable StorePosition finalPosition() {
+        StorePosition position = position();
+        return !provisional && position.equals(position()) ? position : null;
     }
 
     public long revision() {

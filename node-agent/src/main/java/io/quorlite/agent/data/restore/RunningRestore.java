@@ -11,6 +11,7 @@ import io.quorlite.node.internal.admin.routes.RestoreRoute;
 import io.quorlite.node.internal.admin.routes.RestoredPolicy;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
+import io.quorlite.node.internal.data.backup.continuous.Recovery;
 import io.quorlite.node.internal.data.restore.BackupContinuation;
 import io.quorlite.node.internal.data.restore.DecryptedFile;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
@@ -61,7 +62,8 @@ public final class RunningRestore implements RecoverySequence.Way {
     private @Nullable RestorePlan plan;
     private @Nullable Inventory current; // null from a node of release 0.4
     private List<Inventory.Item> added = List.of();
-    private String continues = ""; // the history that the cluster's continuous backup is to replace
+    private Recovery.@Nullable Replacement replacement; // null if the cluster stays in its timeline
+    private boolean recreated;
     private long revision;
     private boolean salvageable;
 
@@ -96,20 +98,23 @@ public final class RunningRestore implements RecoverySequence.Way {
         if (current != null) {
             ContinuousStatus own =
                     source == null ? null : node.clusterStatus(timeout).continuousBackup();
-            // the etcd command gives a recreated cluster its former ID, but such a cluster has no timeline
-            if (source != null
-                    && own != null
-                    && own.target().equals(source.target())
-                    && (!plan().sameCluster() || own.timeline() == 0)) {
-                continues = source.result().history();
+            if (source != null && own != null && own.target().equals(source.target())) {
+                // the etcd command gives a recreated cluster its former ID, but such a cluster has no timeline
+                recreated = !node.nodeStatus(timeout)
+                        .clusterId()
+                        .equals(source.replacement().clusters().get(own.timeline()));
+                boolean chosen = source.replacement().named() || source.result().timeline() > own.timeline();
+                replacement = recreated || (own.fork() != null && chosen) ? source.replacement() : null;
             }
-            added = isOfOtherCluster() ? backup.missingIn(current, !continues.isEmpty()) : List.of();
+            added = !plan().sameCluster() || replacement != null
+                    ? backup.missingIn(current, replacement != null)
+                    : List.of();
         }
         return backup;
     }
 
     private boolean isOfOtherCluster() {
-        return !plan().sameCluster() || !continues.isEmpty();
+        return !plan().sameCluster() || recreated;
     }
 
     @Override
@@ -150,7 +155,8 @@ public final class RunningRestore implements RecoverySequence.Way {
                     "This node has corrupt data. Unlike this restore, a salvage keeps the newest writes; the status command shows the steps.");
         }
         RecoverySequence.describe(added).forEach(line -> changes.add("Added from the backup: " + line));
-        if (!continues.isEmpty()) {
+        if (replacement != null) {
+            changes.addAll(replacement.losses());
             changes.add(
                     "The continuous backup will continue in the same target, with the restored data as its latest state.");
         }
@@ -195,8 +201,13 @@ public final class RunningRestore implements RecoverySequence.Way {
      */
     private long upload(Duration timeout) throws InterruptedException {
         AtomicLong sent = new AtomicLong();
-        String path = RestoreRoute.PATH + RestoreRoute.query(options) + "&continues="
-                + URLEncoder.encode(continues, StandardCharsets.UTF_8);
+        String path = RestoreRoute.PATH
+                + RestoreRoute.query(options)
+                + (replacement == null
+                        ? ""
+                        : "&continues="
+                                + URLEncoder.encode(replacement.continues().history(), StandardCharsets.UTF_8)
+                                + "&covers=" + replacement.continues().suffix());
         CompletableFuture<String> response =
                 CompletableFuture.supplyAsync(() -> node.upload("POST", path, new FileUpload(file, sent), timeout));
         while (true) {

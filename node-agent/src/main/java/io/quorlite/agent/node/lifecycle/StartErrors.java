@@ -9,7 +9,6 @@ import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.CorruptionAdvice;
-import io.quorlite.node.internal.setup.StartRefusal;
 import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
@@ -83,10 +82,9 @@ public final class StartErrors {
                         (etcd
                                         ? "To restore it, start one member with only itself in --initial-cluster, and then add the others. "
                                         : "To bring the cluster back, use node-agent restore instead. ")
-                                + StartRefusal.START_EMPTY);
+                                + refusal.override());
             case BACKUP_UNREADABLE ->
-                new AgentException(
-                        ErrorTranslator.exitCode(refusal), "BACKUP_UNREADABLE", text, StartRefusal.START_EMPTY);
+                new AgentException(ErrorTranslator.exitCode(refusal), "BACKUP_UNREADABLE", text, refusal.override());
             case NO_QUORUM ->
                 new AgentException(
                         ExitCode.NO_LEADER,

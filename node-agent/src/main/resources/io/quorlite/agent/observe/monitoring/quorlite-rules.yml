@@ -105,7 +105,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'Another cluster has written to the continuous backup of cluster {{ $labels.cluster }}.'
+          summary: 'The continuous backup has changes that cluster {{ $labels.cluster }} may lack.'
           description: 'A restore now needs --timeline. See the remedy: node-agent status.'
 
       - alert: QuorliteContinuousBackupUnproven

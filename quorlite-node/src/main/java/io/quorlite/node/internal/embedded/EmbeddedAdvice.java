@@ -1,7 +1,6 @@
 package io.quorlite.node.internal.embedded;
 
 import io.quorlite.internal.support.Suggestion;
-import io.quorlite.node.internal.setup.StartRefusal;
 import io.quorlite.node.internal.setup.StartRefusedException;
 import java.io.IOException;
 
@@ -28,8 +27,8 @@ public final class EmbeddedAdvice {
                         + "To start without the data, empty the directory.";
             case ETCD_DATA ->
                 "Restore a snapshot of etcd into another directory: quorlite restore --no-start FILE --data-dir NEW_DIR";
-            case BACKUP_EXISTS -> restore + StartRefusal.START_EMPTY;
-            case BACKUP_UNREADABLE -> StartRefusal.START_EMPTY;
+            case BACKUP_EXISTS -> restore + refusal.override();
+            case BACKUP_UNREADABLE -> refusal.override();
             case NO_QUORUM ->
                 "Start them, and then this node. If they cannot regain a quorum: "
                         + Suggestion.on("an intact member", "quorlite", "recover force-single");

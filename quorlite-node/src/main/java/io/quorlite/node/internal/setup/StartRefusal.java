@@ -1,7 +1,6 @@
 package io.quorlite.node.internal.setup;
 
 import io.quorlite.node.internal.host.config.DataFolder;
-import io.quorlite.node.internal.host.config.SettingKey;
 import org.jspecify.annotations.Nullable;
 
 /** The reasons for which a node does not start. Each host adds its own advice, and the agent an exit code. */
@@ -21,10 +20,6 @@ public enum StartRefusal implements StartPlan {
     BACKUP_UNREADABLE("Cannot found a cluster, because the backup target may hold its data:"),
     NO_QUORUM("The member in DIR must be replaced, but no quorum of the other members could do so:"),
     REJOIN_FAILED("This node cannot join its cluster again:");
-
-    /** The way to override a refusal because of a backup, which is the same for every host. */
-    public static final String START_EMPTY =
-            "To start without that data, set " + SettingKey.BACKUP_CONTINUOUS_BOOTSTRAP.path() + "=empty.";
 
     private final String text;
 

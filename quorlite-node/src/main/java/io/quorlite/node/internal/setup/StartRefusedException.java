@@ -10,11 +10,22 @@ public final class StartRefusedException extends RuntimeException {
 
     private final StartRefusal reason;
     private final String directory;
+    private String override = "";
 
     StartRefusedException(StartRefusal reason, DataFolder folder, String message, @Nullable Exception cause) {
         super(message, cause);
         this.reason = reason;
         this.directory = folder.root().toString();
+    }
+
+    /** Adds the advice on a setting that overrides this refusal, which is the same for every host. */
+    public StartRefusedException withOverride(String advice) {
+        override = advice;
+        return this;
+    }
+
+    public String override() {
+        return override;
     }
 
     public StartRefusal reason() {

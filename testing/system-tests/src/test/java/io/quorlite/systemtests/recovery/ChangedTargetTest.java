@@ -62,7 +62,7 @@ class ChangedTargetTest {
             Waiting.until(
                     "the warning",
                     EveryFeature.LIMIT,
-                    () -> production.run("status").out().contains("two clusters have written"));
+                    () -> production.run("status").out().contains("another cluster has begun"));
             String advice = production.exits(USAGE, "backup", "drill").err();
             AgentNode fresh = cluster.node(3);
             for (String time : List.of("", " --to-time -0s")) {
@@ -83,7 +83,7 @@ class ChangedTargetTest {
                                     .getAsInt()
                             == 3);
             agent(production, "backup drill");
-            assertThat(agent(production, "status")).doesNotContain("two clusters");
+            assertThat(agent(production, "status")).doesNotContain("another cluster");
             production.kill();
             agent(fresh, restore(fresh, target.toString()));
             assertThat(fresh.stored()).containsOnlyKeys("real");

@@ -126,13 +126,15 @@ public final class RestoreRoute {
             // read these first, because the file disappears if the client disconnects
             String continues =
                     request.query().getOrDefault("continues", List.of("")).get(0);
+            // a separate parameter, because release 0.5 understands only the history ID
+            String covers = request.query().getOrDefault("covers", List.of("")).get(0);
             boolean other = !EtcdSnapshot.isEtcdSnapshot(file)
                     && (BackupFiles.read(file).clusterId() != store.status().clusterId() || !continues.isEmpty());
             Inventory inventory = other ? Inventory.ofBackup(file) : null;
             long revision = store.restoreCluster(file, options(request), sentBytes -> requireClient(file));
             restored.accept(revision);
             if (inventory != null) {
-                policy.adopt(inventory, continues);
+                policy.adopt(inventory, continues.isEmpty() ? "" : continues + covers);
             }
             return new Restored(revision);
         } catch (IllegalArgumentException e) {

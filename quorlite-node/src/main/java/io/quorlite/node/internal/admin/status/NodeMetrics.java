@@ -221,7 +221,7 @@ public final class NodeMetrics {
                         "quorlite_continuous_backup_unready_nodes",
                         "Number of nodes that could not upload, or whose passphrase file or clock is wrong.")
                 .add(backup.nodeProblems() == null ? 0 : backup.nodeProblems().size());
-        text.gauge("quorlite_continuous_backup_forked", "Whether another cluster has written to the same target.")
+        text.gauge("quorlite_continuous_backup_forked", "Whether another timeline in the target awaits a decision.")
                 .add(backup.fork() != null);
         ContinuousStatus.Drill drill = backup.drill();
         if (drill != null) {

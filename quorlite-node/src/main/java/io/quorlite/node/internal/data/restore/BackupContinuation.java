@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
+import io.quorlite.node.internal.data.backup.continuous.Predecessors;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
 import io.quorlite.node.internal.data.backup.targets.S3Settings;
 import io.quorlite.node.internal.host.config.Configuration;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,8 @@ public record BackupContinuation(
             @Nullable S3Settings s3,
             @Nullable Path passphraseFile,
             Recovery.Result result,
-            long lastRevision) {}
+            long lastRevision,
+            Recovery.Replacement replacement) {}
 
     /**
      * Continues the backup that is restored or, for a backup file, the continuous backup of the node's old cluster.
@@ -58,7 +59,9 @@ public record BackupContinuation(
         Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
 
         if (source == null) {
-            settings.put(SettingKey.BACKUP_CONTINUOUS_CONTINUES, Objects.requireNonNullElse(oldHistory, ""));
+            settings.put(
+                    SettingKey.BACKUP_CONTINUOUS_CONTINUES,
+                    oldHistory == null ? "" : new Predecessors(oldHistory, Map.of()).text());
             return new BackupContinuation(settings, old.text(SettingKey.BACKUP_CONTINUOUS_TARGET), "");
         }
         // the node's own passphrase also encrypts its scheduled backups, so it must not be cleared
@@ -80,7 +83,9 @@ public record BackupContinuation(
 
         settings.putAll(source.s3 == null ? Map.of() : source.s3.asConfiguration());
         settings.put(SettingKey.BACKUP_CONTINUOUS_TARGET, source.target);
-        settings.put(SettingKey.BACKUP_CONTINUOUS_CONTINUES, source.result.history());
+        settings.put(
+                SettingKey.BACKUP_CONTINUOUS_CONTINUES,
+                source.replacement.continues().text());
         boolean hadCa =
                 stored.equals(SharedSettings.NONE) || stored.values().containsKey(SettingKey.BACKUP_INCLUDE_CA.path());
         if (hadCa && backup.clusterCa() != null && node.secured()) {

@@ -159,7 +159,12 @@ public record BackupOpener(
             listener.replayed(point, result);
             String location = target.location("");
             var source = new BackupContinuation.Source(
-                    location, BackupTargets.isS3(location) ? s3.get() : null, used, result, recovery.lastRevision());
+                    location,
+                    BackupTargets.isS3(location) ? s3.get() : null,
+                    used,
+                    result,
+                    recovery.lastRevision(),
+                    recovery.replacement(result));
             DecryptedFile opened = DecryptedFile.temporary(directory, file, recovery.clusterCa(), source);
             rebuilt = true;
             return opened;

@@ -8,6 +8,7 @@ import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.node.internal.data.backup.continuous.BootstrapChoice;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousSettings;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
 import io.quorlite.node.internal.data.backup.continuous.RecoveryTime;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +51,8 @@ public final class FounderRestore {
     private final StartAction action;
     private long backoffSeconds = 1;
     private boolean restored;
+    private @Nullable BootstrapChoice choice; // of the latest attempt; null if the target was unreadable
+    private String partialAdvice = "";
 
     /** Creates the restore for a planned action, which determines whether the node may start empty if it has no backup. */
     public FounderRestore(DataFolder folder, Configuration configuration, Path configFile, StartAction action) {
@@ -69,15 +73,37 @@ public final class FounderRestore {
         if (backup == null) {
             return null;
         }
-        if (ContinuousSettings.bootstrapTimeline(configuration).isEmpty()) {
-            LOG.warn(
-                    "ignoring any backup in {}. Remove backup.continuous.bootstrap, or the next loss of all data is ignored too",
-                    backup.target());
-            return null;
-        }
+        choice = null;
         try (BackupTarget target = BackupTargets.open(backup.target(), backup.s3())) {
-            return Recovery.isIn(target) ? backup : null;
+            choice = new BootstrapChoice(target, backup.bootstrap());
+        } catch (IOException e) {
+            if (!backup.bootstrap().equals(BootstrapChoice.EMPTY)) {
+                throw e;
+            }
         }
+        if (choice != null && choice.isSpent()) {
+            LOG.warn(
+                    "ignoring backup.continuous.bootstrap={}, which was meant for an earlier start",
+                    backup.bootstrap());
+        } else if (backup.bootstrap().startsWith(BootstrapChoice.EMPTY)) {
+            LOG.warn("ignoring any backup in {}, because of backup.continuous.bootstrap", backup.target());
+        }
+        return choice == null || choice.startsEmpty() ? null : backup;
+    }
+
+    private String emptyAdvice() {
+        return action.mayFound() ? BootstrapChoice.emptyAdvice(choice) : "";
+    }
+
+    /** Describes a failed attempt. Settings replace the advice for {@code restore}, whose options a founder lacks. */
+    private String explain(AgentException error) {
+        String advice = error.code().equals("AMBIGUOUS_POINT") && choice != null
+                ? choice.timelineAdvice()
+                : partialAdvice.isEmpty() ? error.hint() : partialAdvice;
+        partialAdvice = "";
+        return ((error.getMessage() + " " + advice).strip().replace('\n', ' ').replaceFirst("\\.?$", ". ")
+                        + emptyAdvice())
+                .strip();
     }
 
     /** Throws a {@link StartRefusedException} unless a founder that cannot restore automatically may start empty. */
@@ -86,10 +112,14 @@ public final class FounderRestore {
         try {
             ContinuousSettings backup = history();
             if (backup != null) {
-                throw StartRefusal.BACKUP_EXISTS.in(folder, backup.target(), null);
+                throw StartRefusal.BACKUP_EXISTS
+                        .in(folder, backup.target(), null)
+                        .withOverride(emptyAdvice());
             }
         } catch (IOException e) {
-            throw StartRefusal.BACKUP_UNREADABLE.in(folder, ErrorTranslator.describe(e) + ".", e);
+            throw StartRefusal.BACKUP_UNREADABLE
+                    .in(folder, ErrorTranslator.describe(e) + ".", e)
+                    .withOverride(emptyAdvice());
         }
     }
 
@@ -125,13 +155,8 @@ public final class FounderRestore {
         } catch (IOException | AgentException | StorageException e) {
             var unused = DirectoryStart.settle(folder);
             LOG.warn(
-                    "this node has no data, and is waiting to restore its backup: {} {}",
-                    ErrorTranslator.toAgentException(e)
-                            .text()
-                            .replace("--timeline ", "backup.continuous.bootstrap=")
-                            .replace('\n', ' ')
-                            .replaceFirst("\\.?$", "."),
-                    action.mayFound() ? StartRefusal.START_EMPTY : "");
+                    "this node has no data, and is waiting to restore its backup: {}",
+                    explain(ErrorTranslator.toAgentException(e)));
             TimeUnit.SECONDS.sleep(backoffSeconds);
             backoffSeconds = Math.min(BACKOFF_SECONDS_MAX, 2 * backoffSeconds);
             return false;
@@ -141,11 +166,16 @@ public final class FounderRestore {
     private void restore(ContinuousSettings backup, DatastoreConfig member) throws IOException, InterruptedException {
         LOG.warn("this node has no data, and restores the backup in {}", backup.target());
         DurableFile.createDirectories(folder.root());
-        Recovery.Options options = Recovery.Options.of(
-                ContinuousSettings.bootstrapTimeline(configuration).orElseThrow(), false);
+        BootstrapChoice chosen = Objects.requireNonNull(choice);
         BackupOpener opener = new BackupOpener(
-                backup.passphraseFile(), null, folder.root(), false, backup::s3, options, new LoggedProgress());
-        try (DecryptedFile file = opener.open(backup.target(), RecoveryPoint.LATEST)) {
+                backup.passphraseFile(),
+                null,
+                folder.root(),
+                false,
+                backup::s3,
+                chosen.options(),
+                new LoggedProgress());
+        try (DecryptedFile file = opener.open(backup.target(), chosen.point())) {
             if (file == null) {
                 throw new IOException("the backup in " + backup.target() + " has just disappeared");
             }
@@ -158,6 +188,7 @@ public final class FounderRestore {
                 throw new IOException("the backup's keys do not fit in this node's heap; raise it to "
                         + HeapLimits.heapFor(restore.indexBytes()) + " or more on every node");
             }
+            Objects.requireNonNull(file.source()).replacement().losses().forEach(loss -> LOG.warn("{}", loss));
             RecoverySequence.Report report = RecoverySequence.run(restore, () -> true);
             restored = true;
             AuditLog.ofNode("restore", backup.target());
@@ -192,7 +223,7 @@ public final class FounderRestore {
         }
     }
 
-    private static final class LoggedProgress implements BackupOpener.Listener {
+    private final class LoggedProgress implements BackupOpener.Listener {
         private final RejectionLog steps = new RejectionLog(LOG, 1, Duration.ofSeconds(10), System::nanoTime);
 
         @Override
@@ -203,6 +234,11 @@ public final class FounderRestore {
         @Override
         public void warning(String text) {
             LOG.warn("{}", text);
+        }
+
+        @Override
+        public void reachable(int timeline, long index) {
+            partialAdvice = Objects.requireNonNull(choice).partialAdvice(timeline, index);
         }
 
         @Override

@@ -31,6 +31,7 @@ import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -211,9 +212,19 @@ public final class StoppedRestore implements RecoverySequence.Way {
         return oldData;
     }
 
-    /** Returns the sentences that describe the effects on authentication, users, roles and SQL databases. */
+    /** Returns the sentences that describe the effects on authentication, users, roles, SQL databases and the backup. */
     public List<String> changes() {
-        return RestoreChanges.ofStopped(oldContents, contents);
+        List<String> changes = new ArrayList<>(RestoreChanges.ofStopped(oldContents, contents));
+        BackupContinuation.Source continuous = backup.source();
+        if (continuation.target() != null) {
+            changes.addAll(
+                    continuous != null
+                            ? continuous.replacement().losses()
+                            : List.of(
+                                    "The continuous backup in " + continuation.target()
+                                            + " may be newer than this file. Its changes are kept, and the status warns until you take them back or drop them."));
+        }
+        return changes;
     }
 
     /**

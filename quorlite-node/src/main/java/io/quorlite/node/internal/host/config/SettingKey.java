@@ -151,12 +151,12 @@ public enum SettingKey {
             "backup.continuous.continues",
             "",
             "",
-            "the ID of a history in the target that this cluster replaces with a new timeline; restore sets it"),
+            "the timelines in the target that this cluster replaces; restore sets it, or status gives the value"),
     BACKUP_CONTINUOUS_BOOTSTRAP(
             "backup.continuous.bootstrap",
             "",
             "restore",
-            "the data with which this node founds a cluster if the target has a backup: restore, a timeline's number, or empty"),
+            "the data with which this node founds a cluster if the target has a backup: restore, empty, a timeline's number, or a value from the log; applies once"),
     BACKUP_S3_ENDPOINT(
             "backup.s3.endpoint",
             "",

@@ -13,6 +13,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,6 +44,12 @@ record BackupTimeline(BackupTarget target, int number) {
     /** The folder of small objects that each name an older timeline whose cluster still ran after this one began. */
     private static final String OUTLIVED_BY = "outlived-by/";
 
+    /** The folder of small objects that are each named after an older timeline and a log index; see {@link #covers}. */
+    static final String COVERS = "covers/";
+
+    /** The folder of small objects that are each named after a spent {@link BootstrapChoice}. */
+    static final String BOOTSTRAPS = "bootstrap/";
+
     /** The object in which release 0.3 keeps the name of the newest segment. */
     private static final String HEAD_OF_RELEASE_03 = "head";
 
@@ -49,6 +57,7 @@ record BackupTimeline(BackupTarget target, int number) {
     private static final Pattern FOLDER_NAME = Pattern.compile(FOLDER + "([1-9]\\d{0,5})/");
     private static final Pattern INDEXED =
             Pattern.compile("[a-z-]+/(\\d{18})(?:-(\\w+\\.\\w+)-(\\w+\\.\\w+)(-step)?)?");
+    private static final Pattern COVERED = Pattern.compile(COVERS + "(\\d{1,6})-(\\d{1,18})");
     private static final int PAGE_OBJECTS = 50_000;
     private static final int TEXT_BYTES_MAX = 4096;
 
@@ -155,6 +164,11 @@ record BackupTimeline(BackupTarget target, int number) {
         return new Chains(links);
     }
 
+    /** Returns the base backups, and the segments that continue the newest one. Empty if there is no base backup. */
+    Chains tail(List<ChainLink> bases) throws IOException {
+        return bases.isEmpty() ? new Chains(bases) : chainsFrom(bases, bases.get(bases.size() - 1), Long.MAX_VALUE);
+    }
+
     /**
      * Returns the base backups and the segments, with each sequence of consecutive segments represented as one segment.
      * That is enough to compute {@link Chains#spans}.
@@ -247,6 +261,38 @@ record BackupTimeline(BackupTarget target, int number) {
         return names(OUTLIVED_BY, 0).stream().map(name -> (int) indexOf(name)).toList();
     }
 
+    /**
+     * Returns, for some older timelines, the log index up to which this timeline either has their changes, or lacks
+     * them by an operator's decision. Returns null if that is not recorded, as by release 0.5.
+     */
+    @Nullable Map<Integer, Long> covers() throws IOException {
+        Map<Integer, Long> covers = new TreeMap<>();
+        allNames(COVERS).stream()
+                .map(COVERED::matcher)
+                .filter(Matcher::matches)
+                .forEach(name -> covers.merge(Integer.valueOf(name.group(1)), Long.valueOf(name.group(2)), Math::max));
+        return covers.remove(0) == null ? null : covers;
+    }
+
+    /** Stores the result of {@link #covers}. An entry for timeline 0 marks the list as complete. */
+    void putCovers(Map<Integer, Long> covers) throws IOException {
+        for (Map.Entry<Integer, Long> older : covers.entrySet()) {
+            putNamed(COVERS + older.getKey() + "-" + older.getValue());
+        }
+        putNamed(COVERS + "0-0");
+    }
+
+    /** Records that this timeline's cluster has run with a value of {@code backup.continuous.bootstrap}. */
+    void putBootstrap(String value) throws IOException {
+        if (BootstrapChoice.needsRecord(value) && !hasBootstrap(value)) {
+            putNamed(BOOTSTRAPS + value);
+        }
+    }
+
+    boolean hasBootstrap(String value) throws IOException {
+        return target.find(key(BOOTSTRAPS + value)).isPresent();
+    }
+
     /** Returns whether this timeline has been begun and has not been deleted. */
     boolean exists() throws IOException {
         return target.find(key(TargetMarker.NAME)).isPresent() || !bases().isEmpty();
@@ -257,6 +303,8 @@ record BackupTimeline(BackupTarget target, int number) {
         for (String folder : List.of(HEADS, LATER_CAS, OUTLIVED_BY)) {
             delete(names(folder, 0));
         }
+        delete(allNames(COVERS));
+        delete(allNames(BOOTSTRAPS));
         delete(List.of(CA, HEAD_OF_RELEASE_03));
         delete(List.of(TargetMarker.NAME));
     }
@@ -289,6 +337,12 @@ record BackupTimeline(BackupTarget target, int number) {
     List<String> names(String folder, long index) throws IOException {
         List<String> names = new ArrayList<>();
         scan(folder, index, object -> !INDEXED.matcher(object.name()).matches() || names.add(object.name()));
+        return names;
+    }
+
+    private List<String> allNames(String folder) throws IOException {
+        List<String> names = new ArrayList<>();
+        scan(folder, 0, object -> names.add(object.name()));
         return names;
     }
 

@@ -34,6 +34,11 @@ final class Chains {
         return bases;
     }
 
+    /** Returns the log index of the newest base backup, or 0 if there is none. */
+    long newestBaseIndex() {
+        return bases.isEmpty() ? 0 : bases.get(bases.size() - 1).lastIndex();
+    }
+
     /** Returns a copy without the base backups and segments in {@code links}. */
     Chains without(List<ChainLink> links) {
         Set<ChainLink> gone = Set.copyOf(links);
@@ -79,6 +84,27 @@ final class Chains {
             }
         }
         return spans;
+    }
+
+    /** Two segments with a common log index. */
+    record Overlap(ChainLink one, ChainLink other) {}
+
+    /**
+     * Returns the overlaps in which a segment ends after the entry {@code index}. They come from a change of the
+     * uploader, or from a second cluster.
+     */
+    List<Overlap> overlapsAfter(long index) {
+        List<Overlap> overlaps = new ArrayList<>();
+        ChainLink furthest = null;
+        for (ChainLink segment : segments) {
+            if (furthest != null
+                    && segment.firstIndex() <= furthest.lastIndex()
+                    && Math.max(furthest.lastIndex(), segment.lastIndex()) > index) {
+                overlaps.add(new Overlap(furthest, segment));
+            }
+            furthest = furthest == null || segment.lastIndex() > furthest.lastIndex() ? segment : furthest;
+        }
+        return overlaps;
     }
 
     /** Returns the segments, by their first entry. */

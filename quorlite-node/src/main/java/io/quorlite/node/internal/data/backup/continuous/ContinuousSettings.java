@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param retention how far back a restore must be possible
  * @param passphraseFile the file with the encryption passphrase; null for no encryption
  * @param drill the time between two restore drills; null for none
- * @param continues the history ID (Raft log ID) of an earlier cluster, whose backup this cluster may continue with a
- *     new timeline; empty for none
+ * @param continues the text of the cluster's {@link Predecessors}; empty for none
+ * @param bootstrap the text of this node's {@link BootstrapChoice}
  */
 public record ContinuousSettings(
         String target,
@@ -31,7 +30,8 @@ public record ContinuousSettings(
         @Nullable Path passphraseFile,
         boolean includeCa,
         @Nullable Duration drill,
-        String continues) {
+        String continues,
+        String bootstrap) {
 
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
@@ -53,7 +53,7 @@ public record ContinuousSettings(
                 ? duration(
                         config, SettingKey.BACKUP_CONTINUOUS_DRILL, RETENTION_MIN, RETENTION_MAX, "off, or 1m to 366d")
                 : null;
-        var unused = bootstrapTimeline(config);
+        String bootstrap = bootstrap(config);
         String setting = config.text(SettingKey.BACKUP_CONTINUOUS_TARGET, () -> "");
         if (setting.isEmpty()) {
             return null;
@@ -75,22 +75,21 @@ public record ContinuousSettings(
                         : dataDirectory.toAbsolutePath().normalize().resolve(passphraseFile),
                 BackupSettings.isTrue(config, SettingKey.BACKUP_INCLUDE_CA),
                 drill,
-                config.text(SettingKey.BACKUP_CONTINUOUS_CONTINUES).strip());
+                config.text(SettingKey.BACKUP_CONTINUOUS_CONTINUES).strip(),
+                bootstrap);
     }
 
-    /** Returns the timeline that a founder restores: 0 for the latest state, or empty to start without data. */
-    public static OptionalInt bootstrapTimeline(Configuration config) {
-        String text = config.text(SettingKey.BACKUP_CONTINUOUS_BOOTSTRAP, () -> "restore")
+    private static String bootstrap(Configuration config) {
+        String text = config.text(SettingKey.BACKUP_CONTINUOUS_BOOTSTRAP, () -> BootstrapChoice.DEFAULT)
                 .strip()
                 .toLowerCase(Locale.ROOT);
-        if (!text.matches("restore|empty|[1-9]\\d{0,5}")) {
+        if (!BootstrapChoice.SYNTAX.matcher(text).matches()) {
             throw config.invalid(
                     SettingKey.BACKUP_CONTINUOUS_BOOTSTRAP,
-                    "must be restore, empty or the number of a timeline, not '" + text + "'");
+                    "must be restore, empty, the number of a timeline or a value from the node's log, not '" + text
+                            + "'");
         }
-        return text.equals("empty")
-                ? OptionalInt.empty()
-                : OptionalInt.of(text.equals("restore") ? 0 : Integer.parseInt(text));
+        return text;
     }
 
     /** Returns whether a value of {@code backup.continuous.drill} turns drills off. */

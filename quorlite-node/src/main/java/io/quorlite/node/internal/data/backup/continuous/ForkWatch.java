@@ -1,14 +1,15 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
-import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.node.internal.support.records.RecordJson;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Notices that another cluster writes to the same target, as after a trial restore. It records in the other cluster's
- * timeline that this cluster has outlived the fork, so that no restore guesses, and publishes a warning. {@link #tick}
- * is confined to the thread of the {@link UploadLoop}; {@link #check} is thread-safe.
+ * Publishes a warning while the cluster's timeline has not replaced all others in the target, as after a boot from an
+ * old image or a trial restore. Records in each later timeline that this cluster has outlived the fork, so that no
+ * restore guesses. {@link #tick} is confined to the thread of the {@link UploadLoop}; {@link #check} is thread-safe.
  */
 final class ForkWatch {
     static final String RECORD = "backup/fork";
@@ -31,12 +32,16 @@ final class ForkWatch {
     /** @param targetId the ID of the cluster's timeline, so that the warning ends with that timeline */
     record Fork(String targetId, String problem) {}
 
+    /** A conflict between timelines, and the commands that end it. */
+    record Dispute(String finding, String advice) {}
+
     private final BackupContext context;
     private final ExecutorService threads;
     private Future<?> running = CompletableFuture.completedFuture(null);
     private long probeNanos = System.nanoTime();
     private volatile long checkNanos = System.nanoTime();
     private volatile int newestSeen;
+    private String probedTargetId = "";
 
     ForkWatch(BackupContext context, ExecutorService threads) {
         this.context = context;
@@ -51,13 +56,24 @@ final class ForkWatch {
                 .orElse(null);
     }
 
-    /** Starts a probe if one is due. The leader probes too, because an idle cluster replaces no lost uploader. */
+    /**
+     * Starts a probe if one is due. The leader probes too, because an idle cluster replaces no lost uploader, and so does
+     * a node that has to record its {@link BootstrapChoice} as spent.
+     */
     void tick(UploadState shared, boolean uploading, long nanos) {
         UploadState.Progress progress = shared.progress();
-        if (progress != null
-                && running.isDone()
-                && nanos - probeNanos >= context.timing().forkProbe(uploading).toNanos()
-                && (uploading || context.store().recentReplication().isLeader())) {
+        if (progress == null
+                || !running.isDone()
+                || !(uploading
+                        || BootstrapChoice.needsRecord(context.settings().bootstrap())
+                        || context.store().recentReplication().isLeader())) {
+            return;
+        }
+        boolean newTimeline = !progress.targetId().equals(probedTargetId);
+        if (newTimeline
+                || nanos - probeNanos >= context.timing().forkProbe(uploading).toNanos()) {
+            checkNanos = newTimeline ? nanos : checkNanos;
+            probedTargetId = progress.targetId();
             probeNanos = nanos;
             running = threads.submit(() -> probe(progress.knownUpkeep().timeline()));
         }
@@ -76,58 +92,78 @@ final class ForkWatch {
         }
     }
 
-    /** Checks the target now, and returns the warning, or null if a restore would choose this cluster's timeline. */
-    synchronized @Nullable String check() throws IOException {
+    /** Checks the target now, and returns the conflict, or null if a restore would choose this cluster's timeline. */
+    synchronized @Nullable Dispute check() throws IOException {
         SystemRecords records = context.store().system();
-        List<BackupTimeline> all = BackupTimeline.allIn(context.target());
+        List<BackupTimeline> folders = BackupTimeline.allIn(context.target());
+        List<Branch> all = folders.size() == 1 ? List.of() : Branch.allIn(context.target());
         // After the listing, the barrier proves that the cluster has a quorum, and reveals a timeline of its own.
         DatastoreWaits.awaitOrThrowIo(records.sync(), "reading the state of the backup");
         UploadState state = UploadState.of(records.get(UploadState.RECORD));
         TimelineClaim.Own own = state == null ? null : context.claim().check(state);
-        if (own == null) {
+        // without progress, the timeline's coverage may be incomplete
+        if (state == null || own == null || own.progressIn(state) == null) {
             return null;
         }
         int number = own.timeline().number();
-        List<BackupTimeline> later = new ArrayList<>();
-        for (BackupTimeline timeline : all) {
-            if (timeline.number() > number && timeline.exists()) {
-                later.add(timeline);
-            }
+        Branch mine =
+                all.stream().filter(one -> one.number() == number).findFirst().orElse(null);
+        if (mine == null && number > 1) {
+            return null; // the timeline began after the listing
         }
-        BackupTimeline newest = later.isEmpty() ? own.timeline() : later.get(later.size() - 1);
-        String finding =
-                later.isEmpty() ? rivalryOfNewest(newest) : "another cluster has begun timeline " + newest.number();
-        String problem = finding == null ? null : warning(finding, number, newest);
+        Dispute dispute = mine == null ? null : disputeOf(mine, all);
         try {
-            for (BackupTimeline timeline : later) {
-                timeline.putOutlivedBy(number);
+            for (Branch other : all) {
+                if (other.number() > number) {
+                    other.timeline().putOutlivedBy(number);
+                }
             }
         } finally {
-            publish(own, problem);
+            publish(own, dispute == null ? null : dispute.finding + ". " + dispute.advice);
         }
-        newestSeen = newest.number();
-        checkNanos = System.nanoTime() + context.timing().forkCheck().toNanos();
-        return problem;
+        own.timeline().putBootstrap(context.settings().bootstrap());
+        newestSeen = all.isEmpty() ? number : all.get(all.size() - 1).number();
+        // the advice names the other timelines' last changes, so it must follow them
+        Duration pause = dispute == null
+                ? context.timing().forkCheck()
+                : context.timing().headInterval();
+        checkNanos = System.nanoTime() + pause.toNanos();
+        return dispute;
     }
 
-    private @Nullable String rivalryOfNewest(BackupTimeline own) throws IOException {
-        List<Branch> all = own.number() == 1 || own.outlivedBy().isEmpty() ? List.of() : Branch.allIn(context.target());
-        return all.isEmpty() ? null : all.get(all.size() - 1).rivalry(all);
-    }
-
-    private String warning(String finding, int own, BackupTimeline newest) throws IOException {
-        TargetMarker marker;
-        try {
-            marker = TargetMarker.read(newest);
-        } catch (DamagedBackupException e) {
-            marker = null;
+    private @Nullable Dispute disputeOf(Branch mine, List<Branch> all) throws IOException {
+        List<String> findings = new ArrayList<>();
+        List<Branch> rivals = new ArrayList<>();
+        for (Branch other : all) {
+            String finding = other.number() > mine.number()
+                    ? "another cluster has begun " + other.describe()
+                    : mine.rivalry(other);
+            if (finding != null) {
+                findings.add(finding);
+                rivals.add(other);
+            }
         }
-        return "two clusters have written to " + context.target().location("") + ": " + finding
-                + ". A restore of this cluster needs --timeline " + own
-                + ". If this is the real cluster, stop the other one, and then "
-                + (marker == null
-                        ? "delete its timeline"
-                        : "run: node-agent config set backup.continuous.continues=" + marker.history());
+        if (rivals.isEmpty()) {
+            return null;
+        }
+        String target = context.target().location("");
+        StringBuilder advice = new StringBuilder("Stop any other cluster that uses the target. ");
+        for (Branch other : Branch.candidates(rivals)) {
+            advice.append("To take timeline " + other.number() + " in place of this cluster's data: node-agent restore "
+                    + Suggestion.quoted(target) + " --timeline " + other.number() + " --other-cluster\n");
+        }
+        Branch newest = all.get(all.size() - 1);
+        TargetMarker marker = newest.marker();
+        advice.append("To keep this cluster's data and drop the other changes: ")
+                .append(
+                        marker == null
+                                ? "delete timeline " + newest.number()
+                                : "node-agent config set backup.continuous.continues="
+                                        + new Predecessors(marker.history(), Branch.ends(rivals)).text());
+        return new Dispute(
+                "this cluster has timeline " + mine.number() + " of the backup in " + target + ", but "
+                        + String.join("; ", findings),
+                advice.toString());
     }
 
     private void publish(TimelineClaim.Own own, @Nullable String problem) throws IOException {

@@ -69,6 +69,7 @@ final class Pruner {
         ChainLink first = all.stream()
                 .filter(base -> base.lastIndex() <= expiredIndex)
                 .reduce(all.get(0), (older, newer) -> newer);
+        recordInferredCovers(timeline);
         deleteBefore(timeline, all, first.lastIndex());
         if (timeline.number() > 1
                 && progress.knownUpkeep()
@@ -85,6 +86,17 @@ final class Pruner {
                 own,
                 changed -> changed.asListed(first, last, progress.uploadedIndex())
                         .withUpkeep(changed.knownUpkeep().mergedTo(mergedIndex)));
+    }
+
+    /** Stores the coverage of a timeline from release 0.5, before the base backup that it is inferred from expires. */
+    private static void recordInferredCovers(BackupTimeline own) throws IOException {
+        if (own.number() > 1 && own.covers() == null) {
+            for (Branch branch : Branch.allIn(own.target())) {
+                if (branch.number() == own.number()) {
+                    own.putCovers(branch.covers());
+                }
+            }
+        }
     }
 
     /** Deletes the timelines before {@code own}, which covers the whole retention, unless one may be the real one. */

@@ -20,7 +20,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds an ordinary backup file of any moment from a continuous backup. Never writes to the target. Not thread-safe. */
@@ -32,6 +35,9 @@ public final class Recovery {
 
         /** Reports a problem that the recovery has worked around. */
         void warning(String text);
+
+        /** Reports the last log entry that a failing replay can reach. */
+        default void reachable(int timeline, long index) {}
     }
 
     /**
@@ -40,12 +46,32 @@ public final class Recovery {
      * @param timeline the number of the timeline to use; 0 to select the timeline from the requested recovery point
      * @param pastMismatch whether to continue if the replayed data does not match a state hash that is stored in the
      *     backup
+     * @param keepsOthers whether the choice of {@code timeline} leaves the other timelines' changes undecided
      */
-    public record Options(int timeline, boolean pastMismatch, Throttle throttle, InstantSource clock) {
+    public record Options(
+            int timeline, boolean pastMismatch, Throttle throttle, InstantSource clock, boolean keepsOthers) {
+        public Options(int timeline, boolean pastMismatch, Throttle throttle, InstantSource clock) {
+            this(timeline, pastMismatch, throttle, clock, false);
+        }
+
         public static Options of(int timeline, boolean pastMismatch) {
             return new Options(timeline, pastMismatch, Throttle.none(), InstantSource.system());
         }
+
+        Options keepingOthers() {
+            return new Options(timeline, pastMismatch, throttle, clock, true);
+        }
     }
+
+    /**
+     * The effect on the target if a cluster continues it with a rebuilt backup.
+     *
+     * @param losses sentences that name the dropped changes, which the operator must see before the restore
+     * @param clusters the cluster IDs of the timelines in the target, by number
+     * @param named whether the operator has named the timeline
+     */
+    public record Replacement(
+            Predecessors continues, List<String> losses, Map<Integer, String> clusters, boolean named) {}
 
     /**
      * A rebuilt backup.
@@ -77,6 +103,7 @@ public final class Recovery {
     private final Envelope envelope;
     private final Listener listener;
     private final Options options;
+    private final List<Branch> all;
     private final List<Branch> timelines = new ArrayList<>(); // oldest first
     private final long lastRevision;
     private Branch chosen;
@@ -99,7 +126,8 @@ public final class Recovery {
         this.listener = listener;
         this.options = options;
         long revision = 0;
-        for (Branch branch : Branch.allIn(target)) {
+        all = Branch.allIn(target);
+        for (Branch branch : all) {
             ChainLink last = branch.last();
             revision = Math.max(revision, last == null ? 0 : last.revision());
             if (options.timeline == 0 || options.timeline == branch.number()) {
@@ -188,7 +216,46 @@ public final class Recovery {
         } else {
             chosen = point.isRevision() ? chooseByRevision(point.revision()) : chooseLatest();
         }
+        String conflict = chosen.conflict(envelope);
+        if (conflict != null
+                && (options.timeline == 0 || options.keepsOthers)
+                && !point.isTime()
+                && !point.isRevision()) {
+            requireNoRivalry(conflict, "latest states", List.of(chosen));
+        } else if (conflict != null) {
+            listener.warning("Check the restored data, because " + conflict + ".");
+        }
         return new TimelineReplay(chosen.timeline(), chosen.bases(), envelope, listener, options, placed).rebuild(file);
+    }
+
+    /**
+     * Returns the effect of continuing the target with the result of {@link #rebuild}. A restore of an earlier point drops
+     * all later changes. Only a named timeline also drops the changes that an older timeline still has to offer.
+     */
+    public Replacement replacement(Result result) throws IOException {
+        boolean named = options.timeline != 0;
+        List<Branch> covered = new ArrayList<>(List.of(chosen));
+        List<String> losses = new ArrayList<>();
+        if (!result.isEnd()) {
+            losses.add("The restore drops the later changes of " + chosen.describe() + ".");
+        }
+        for (Branch other : all) {
+            if (chosen.lacks(other) && !options.keepsOthers && (named || other.number() > chosen.number())) {
+                covered.add(other);
+                losses.add("The restore drops the changes that are only in " + other.describe() + ".");
+            }
+        }
+        Map<Integer, String> clusters = new TreeMap<>();
+        TargetMarker newest = null;
+        for (Branch branch : all) {
+            newest = branch.marker();
+            clusters.put(branch.number(), newest == null ? "" : newest.cluster());
+        }
+        return new Replacement(
+                new Predecessors(newest == null ? result.history() : newest.history(), Branch.ends(covered)),
+                losses,
+                clusters,
+                named);
     }
 
     private RecoveryPoint chooseByTime(RecoveryPoint point) throws IOException {
@@ -216,7 +283,10 @@ public final class Recovery {
             Branch newer = other.number() > chosen.number() ? other : chosen;
             Branch older = other.number() > chosen.number() ? chosen : other;
             if (point.millis() >= newer.bases().get(0).millis()) {
-                requireNoRivalry(newer.rivalry(older), "states for " + RecoveryTime.format(point.millis()));
+                requireNoRivalry(
+                        newer.concurrency(older),
+                        "states for " + RecoveryTime.format(point.millis()),
+                        List.of(older, newer));
             }
         }
         return point.within(run.firstIndex(), run.lastIndex());
@@ -240,20 +310,23 @@ public final class Recovery {
                 : begun.isEmpty() ? restorable().get(0) : begun.get(begun.size() - 1);
     }
 
-    /** Returns the newest timeline. Throws if an older one continued beside it, as after a trial restore. */
+    /** Returns the newest timeline. Throws unless it has replaced all older ones. */
     private Branch chooseLatest() {
         requireNewestHasBase();
         Branch newest = timelines.get(timelines.size() - 1);
-        requireNoRivalry(newest.rivalry(timelines), "latest states");
+        requireNoRivalry(newest.rivalry(timelines), "latest states", Branch.candidates(all));
         return newest;
     }
 
-    private void requireNoRivalry(@Nullable String rivalry, String states) {
+    private void requireNoRivalry(@Nullable String rivalry, String states, List<Branch> choices) {
         if (rivalry != null) {
             throw ClockRuns.uncertain(
-                    "The backup has two " + states + ": " + rivalry + ". Two clusters may have written to "
-                            + target.location("") + ".",
-                    "Choose one with --timeline N. To see them: node-agent backup list "
+                    "The backup has two " + states + ": " + rivalry + ".",
+                    "Choose "
+                            + choices.stream()
+                                    .map(one -> "--timeline " + one.number())
+                                    .collect(Collectors.joining(" or "))
+                            + ". To see the timelines: node-agent backup list "
                             + Suggestion.quoted(target.location("")));
         }
     }

@@ -229,10 +229,11 @@ public final class RestoreDrill {
 
     private Proof prove() throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        String fork = forks.check();
+        ForkWatch.Dispute fork = forks.check();
         if (fork != null) {
-            throw ClockRuns.uncertain("The backup is not proven, because " + fork, "");
+            throw ClockRuns.uncertain("The backup is not proven: " + fork.finding() + ".", fork.advice());
         }
+        requireOnlyOwnChanges();
         Base base = progress().base();
         Live live = live();
         if (!DatastoreWaits.waitUntil(
@@ -286,6 +287,20 @@ public final class RestoreDrill {
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         } finally {
             FileTrees.delete(directory);
+        }
+    }
+
+    /** Fails if a plain restore would replay another log's changes, which the drill's own replay stops short of. */
+    private void requireOnlyOwnChanges() throws IOException {
+        UploadState state = UploadState.of(store.system().get(UploadState.RECORD));
+        TimelineClaim.Own own = state == null ? null : context.claim().check(state);
+        if (state != null
+                && own != null
+                && new TimelineComparison(context).ofEnd(own, state, List.of()).proven()) {
+            throw ClockRuns.uncertain(
+                    "The backup is not proven: timeline " + own.timeline().number()
+                            + " has changes that this cluster lacks, as after a rollback or a copy of its disks.",
+                    "Stop any copy of this cluster. The choices appear within two minutes in: node-agent status");
         }
     }
 

@@ -14,7 +14,9 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,13 @@ final class TimelineClaim {
      * The timeline that belongs to this cluster, with the marker object that records this ownership in the backup
      * target.
      */
-    record Own(BackupTimeline timeline, TargetMarker marker) {}
+    record Own(BackupTimeline timeline, TargetMarker marker) {
+        /** Returns the progress in {@code state}, or null unless that progress describes this timeline. */
+        @Nullable Progress progressIn(UploadState state) {
+            Progress progress = state.progress();
+            return progress != null && progress.targetId().equals(marker.id()) ? progress : null;
+        }
+    }
 
     /**
      * Thrown if the cluster's Raft log is not a continuation of the entries in its backup timeline. The cluster then
@@ -34,15 +42,23 @@ final class TimelineClaim {
     static final class ForkException extends IOException {
         private static final long serialVersionUID = 1;
 
-        ForkException(String reason) {
+        /** The timeline that the cluster leaves. */
+        final transient Own left;
+
+        /** Whether that timeline is already known to have a change that the cluster lacks. */
+        final boolean lacksChanges;
+
+        ForkException(Own left, boolean lacksChanges, String reason) {
             super(reason);
+            this.left = left;
+            this.lacksChanges = lacksChanges;
         }
     }
 
     private final BackupTarget target;
     private final BackupKey key;
     private final String clusterId;
-    private final String continues;
+    private final Predecessors continues;
     private volatile @Nullable Own own;
 
     /** @param continues see {@link ContinuousSettings#continues} */
@@ -50,7 +66,7 @@ final class TimelineClaim {
         this.target = target;
         this.key = key;
         this.clusterId = clusterId;
-        this.continues = continues;
+        this.continues = Predecessors.parse(continues);
     }
 
     /**
@@ -93,13 +109,15 @@ final class TimelineClaim {
             if (marker == null) {
                 continue;
             }
-            replaces |= newest == null && marker.history().equals(continues);
+            replaces |= newest == null && marker.history().equals(continues.history());
             if (marker.history().equals(state.history())) {
                 if (replaces) {
-                    throw new ForkException("backup.continuous.continues names the newest timeline");
+                    throw new ForkException(
+                            new Own(timeline, marker), false, "backup.continuous.continues names the newest timeline");
                 }
                 if (!marker.cluster().equals(clusterId)) {
-                    throw new ForkException("it was replaced by 'recover force-single'");
+                    throw new ForkException(
+                            new Own(timeline, marker), false, "it was replaced by 'recover force-single'");
                 }
                 return stored != null ? accept(timeline, stored) : write ? begin(timeline, marker) : null;
             }
@@ -125,8 +143,34 @@ final class TimelineClaim {
                         clusterId, state.history(), UUID.randomUUID().toString(), key.envelope()));
     }
 
+    /** Stores {@link BackupTimeline#covers} for a timeline that has no base backup yet. */
+    void putCovers(BackupTimeline begun, UploadState state) throws IOException {
+        if (begun.number() == 1 || !begun.bases().isEmpty()) {
+            return;
+        }
+        List<Branch> earlier = Branch.allIn(target).stream()
+                .filter(one -> one.number() < begun.number())
+                .toList();
+        Map<Integer, Long> covers = new TreeMap<>();
+        for (Branch older : earlier) {
+            TargetMarker marker = older.marker();
+            marker = marker != null ? marker : recover(older.timeline(), null);
+            String history = marker == null ? null : marker.history();
+            if (history != null && history.equals(state.parent())) {
+                covers.merge(older.number(), state.parentIndex(), Math::max);
+            }
+            if (continues.history().equals(history)) {
+                boolean newest =
+                        older.number() == earlier.get(earlier.size() - 1).number();
+                Objects.requireNonNullElse(continues.covers(), Branch.ends(newest ? earlier : List.of()))
+                        .forEach((number, index) -> covers.merge(number, index, Math::max));
+            }
+        }
+        begun.putCovers(covers);
+    }
+
     private boolean isParent(TargetMarker marker, UploadState state) {
-        return marker.history().equals(state.parent()) || marker.history().equals(continues);
+        return marker.history().equals(state.parent()) || marker.history().equals(continues.history());
     }
 
     private void requireParent(TargetMarker marker, UploadState state) throws IOException {

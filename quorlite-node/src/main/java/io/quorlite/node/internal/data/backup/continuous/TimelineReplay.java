@@ -341,6 +341,7 @@ final class TimelineReplay {
     private void requireEndIsEnough(ChangeReplay replay, long lastIndex) {
         String last = RecoveryTime.format(replay.millis());
         if (replay.appliedIndex() < lastIndex && !replay.covers(point)) {
+            listener.reachable(timeline.number(), replay.appliedIndex());
             Optional<ChainLink> resumes = bases.stream()
                     .filter(base -> base.lastIndex() > replay.appliedIndex()
                             && (base.millis() > point.millis() || base.revision() > point.revision()))
@@ -386,6 +387,7 @@ final class TimelineReplay {
     }
 
     private AgentException mismatch(ChainLink segment, HashMismatchException e) {
+        listener.reachable(timeline.number(), e.goodIndex());
         String good = RecoveryTime.format(e.goodMillis());
         return new AgentException(
                 ExitCode.CORRUPTION,

@@ -294,8 +294,8 @@ final class UploadLoop {
                 || now - segments.startNanos()
                         >= timing.interval().minus(timing.tick()).toNanos();
         boolean last = stopping;
-        boolean headDue = last ? uploader.isHeadMissing() : !wanted && uploader.isHeadDue();
-        if (segments.isReady(now) && (progress == null || !segments.hasSucceeded() || (wanted && due) || headDue)) {
+        boolean checkDue = last ? uploader.isHeadMissing() : !wanted && uploader.isCheckDue();
+        if (segments.isReady(now) && (progress == null || !segments.hasSucceeded() || (wanted && due) || checkDue)) {
             segments.start(now, () -> uploader.uploadSegment(state, wanted, last));
         }
     }

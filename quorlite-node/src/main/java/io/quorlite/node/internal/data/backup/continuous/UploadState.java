@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param history a random ID of this cluster's Raft log. A cluster ID alone does not suffice, because the etcd command derives it from its flags
  * @param parent the history ID that this history has forked from, which entitles it to a new timeline in that history's target; null if none
+ * @param parentIndex the log index up to which this cluster has the changes in the parent's timeline; 0 if unknown
  * @param uploader null if no node uploads
  * @param progress null until an uploader has reached its target
  * @param failures the error texts of the tasks whose latest attempt failed
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record UploadState(
         String history,
         @Nullable String parent,
+        long parentIndex,
         @Nullable Holder uploader,
         @Nullable Progress progress,
         Map<Task, String> failures,
@@ -122,7 +124,8 @@ public record UploadState(
                     upkeep);
         }
 
-        Progress withSegment(ChainLink segment, long bytes, @Nullable Long stateHash) {
+        /** Returns the progress with a segment. One without changes makes no further base backup due. */
+        Progress withSegment(ChainLink segment, boolean hasChanges, long bytes, @Nullable Long stateHash) {
             Progress moved = new Progress(
                     targetId,
                     startIndex,
@@ -141,7 +144,7 @@ public record UploadState(
                     base.millis,
                     base.runningMillis,
                     base.bytes,
-                    base.laterSegments + 1,
+                    base.laterSegments + (hasChanges ? 1 : 0),
                     base.laterBytes + bytes);
             return moved.restorable(grown, earliestMillis, segment.millis(), segment.revision());
         }
@@ -190,24 +193,25 @@ public record UploadState(
 
     /** Returns the state of a cluster that has never had a continuous backup, with a new history ID. */
     static UploadState fresh() {
-        return new UploadState(UUID.randomUUID().toString(), null, null, null, Map.of(), 0, 0);
+        return new UploadState(UUID.randomUUID().toString(), null, 0, null, null, Map.of(), 0, 0);
     }
 
     /**
      * Returns the state with a new history ID, for a cluster whose Raft log is not a continuation of the entries in its
      * backup timeline.
      */
-    UploadState forked() {
-        return new UploadState(UUID.randomUUID().toString(), history, uploader, null, Map.of(), 0, runningMillis);
+    UploadState forked(long coveredIndex) {
+        return new UploadState(
+                UUID.randomUUID().toString(), history, coveredIndex, uploader, null, Map.of(), 0, runningMillis);
     }
 
     /** Returns the state after the uploader has given up its role. */
     UploadState released() {
-        return new UploadState(history, parent, null, progress, Map.of(), 0, runningMillis);
+        return new UploadState(history, parent, parentIndex, null, progress, Map.of(), 0, runningMillis);
     }
 
     UploadState withRunning(long millis) {
-        return new UploadState(history, parent, uploader, progress, failures, pendingSinceMillis, millis);
+        return new UploadState(history, parent, parentIndex, uploader, progress, failures, pendingSinceMillis, millis);
     }
 
     /** Returns the history ID in a cluster's system records, or null if the cluster never had a continuous backup. */
@@ -236,22 +240,25 @@ public record UploadState(
     }
 
     UploadState withUploader(@Nullable Holder changed) {
-        return new UploadState(history, parent, changed, progress, failures, pendingSinceMillis, runningMillis);
+        return new UploadState(
+                history, parent, parentIndex, changed, progress, failures, pendingSinceMillis, runningMillis);
     }
 
     UploadState withProgress(Progress changed) {
-        return new UploadState(history, parent, uploader, changed, failures, pendingSinceMillis, runningMillis);
+        return new UploadState(
+                history, parent, parentIndex, uploader, changed, failures, pendingSinceMillis, runningMillis);
     }
 
     /** Returns the state with the error text of a task's latest attempt, which is null after a success. */
     UploadState withFailure(Task task, @Nullable String failure) {
         Map<Task, String> changed = new HashMap<>(failures);
         changed.compute(task, (same, former) -> failure);
-        return new UploadState(history, parent, uploader, progress, changed, pendingSinceMillis, runningMillis);
+        return new UploadState(
+                history, parent, parentIndex, uploader, progress, changed, pendingSinceMillis, runningMillis);
     }
 
     UploadState withPendingSince(long millis) {
-        return new UploadState(history, parent, uploader, progress, failures, millis, runningMillis);
+        return new UploadState(history, parent, parentIndex, uploader, progress, failures, millis, runningMillis);
     }
 
     /** Returns the newest base backup of the current chain, or null if there is none. */

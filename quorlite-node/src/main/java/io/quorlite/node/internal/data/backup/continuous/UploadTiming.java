@@ -91,6 +91,11 @@ record UploadTiming(Duration interval, Duration retention) {
         return interval.multipliedBy(12);
     }
 
+    /** Returns the pause between two segments after which the uploader first lists the newest segments. */
+    Duration uploadPause() {
+        return interval.multipliedBy(3);
+    }
+
     /** Returns how often a member probes for the next timeline: by default 10 s as the uploader, or else a minute. */
     Duration forkProbe(boolean uploading) {
         return uploading ? interval.multipliedBy(2) : headInterval();

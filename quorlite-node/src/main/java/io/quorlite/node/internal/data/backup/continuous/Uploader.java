@@ -3,20 +3,15 @@ package io.quorlite.node.internal.data.backup.continuous;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.ChangeFeed;
-import io.quorlite.internal.backup.changes.ChangeFeed.Comparison;
 import io.quorlite.internal.backup.changes.ChangeFeed.Written;
 import io.quorlite.internal.backup.changes.ClockBreak;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.data.backup.continuous.TimelineClaim.ForkException;
 import io.quorlite.node.internal.data.backup.continuous.TimelineClaim.Own;
 import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
-import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.server.internal.grpc.AuditLog;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,6 +31,7 @@ final class Uploader {
 
     private final BackupContext context;
     private final ChangeFeed feed;
+    private final TimelineComparison comparison;
     private final Callable<byte[]> clusterCa;
 
     private volatile byte @Nullable [] storedCa;
@@ -48,6 +43,7 @@ final class Uploader {
     private @Nullable TargetMarker verified;
     private long continuesAfter =
             -1; // the last log index that this member's latest upload reached; -1 if the upload failed
+    private long storedSteadyMillis; // the time of this member's latest segment
     private long checkedIndex; // up to this log index, the timeline had no segment from another history
     private final Set<ChainLink> known = new HashSet<>(); // the segments after checkedIndex that this member wrote
 
@@ -55,15 +51,8 @@ final class Uploader {
     Uploader(BackupContext context, Callable<byte[]> clusterCa) {
         this.context = context;
         this.feed = context.feed();
+        this.comparison = new TimelineComparison(context);
         this.clusterCa = clusterCa;
-    }
-
-    /**
-     * Returns whether it is time to write a head object, which records the last uploaded log index, for segments that
-     * no such object covers yet.
-     */
-    boolean isHeadDue() {
-        return headMissing && isCheckDue();
     }
 
     boolean isHeadMissing() {
@@ -74,7 +63,7 @@ final class Uploader {
      * Returns whether it is time to compare the timeline with the log again. Checks the wall clock as well as the
      * steady clock, because only the wall clock reveals a virtual machine that was rolled back with its memory.
      */
-    private boolean isCheckDue() {
+    boolean isCheckDue() {
         long pause = context.timing().headInterval().toMillis();
         return context.clock().steadyMillis() - checkedSteadyMillis >= pause
                 || Math.abs(context.clock().millis() - checkedMillis) >= pause;
@@ -90,23 +79,28 @@ final class Uploader {
         try {
             return continueTimeline(context.claim().require(state), state, wanted, last);
         } catch (ForkException e) {
+            long coveredIndex = e.lacksChanges
+                    ? 0
+                    : comparison.ofEnd(e.left, state, List.of()).coveredIndex();
             log.warn(
                     "the continuous backup starts a new timeline, and keeps the old one. The cluster does not continue the old timeline: {}",
                     e.getMessage());
-            return UploadState::forked;
+            return changed -> changed.forked(coveredIndex);
         }
     }
 
     private UnaryOperator<UploadState> continueTimeline(Own own, UploadState state, boolean wanted, boolean last)
             throws IOException {
         Progress progress = state.progress();
-        Progress same =
-                progress != null && progress.targetId().equals(own.marker().id()) ? progress : null;
+        Progress same = own.progressIn(state);
         boolean newTarget = !own.marker().equals(verified);
         boolean resumed = newTarget || same == null || same.uploadedIndex() != continuesAfter;
-        boolean checks = resumed || isCheckDue();
+        // during a pause in the uploads, a clone of this cluster may have continued the timeline
+        boolean paused = context.clock().steadyMillis() - storedSteadyMillis
+                >= context.timing().uploadPause().toMillis();
+        boolean checks = resumed || paused || isCheckDue();
         continuesAfter = -1;
-        List<ChainLink> found = checks ? requireSameHistory(own.timeline(), same, resumed, newTarget) : List.of();
+        List<ChainLink> found = checks ? requireSameHistory(own, state, resumed) : List.of();
         if (newTarget) {
             storedCa = null;
             verified = own.marker();
@@ -116,6 +110,9 @@ final class Uploader {
                 log.warn(
                         "the continuous backup has a gap, because the Raft log no longer has the changes that could not be uploaded;"
                                 + " it continues with a new base backup");
+            } else {
+                context.claim().putCovers(own.timeline(), state);
+                own.timeline().putBootstrap(context.settings().bootstrap());
             }
             Progress restarted =
                     Progress.startingAfter(own.marker().id(), own.timeline().number(), feed.appliedIndex(), progress);
@@ -139,71 +136,50 @@ final class Uploader {
         headMissing |= reached > same.uploadedIndex();
         if (segment != null) {
             known.add(segment.link);
+            storedSteadyMillis = context.clock().steadyMillis();
         }
         if (headMissing && (checks || last)) {
             own.timeline().putHead(reached);
             headMissing = false;
         }
         continuesAfter = reached;
+        if (reached == same.uploadedIndex()) {
+            return UnaryOperator.identity(); // the check of an idle cluster adds nothing to the log
+        }
+        boolean hasChanges = feed.firstChangeAfter(index).isPresent();
         return context.effect(own, before -> {
             Progress after = before;
             for (ChainLink link : adopted) {
-                after = after.withSegment(link, 0, null);
+                after = after.withSegment(link, true, 0, null);
             }
             return segment == null
                     ? after
-                    : after.withSegment(segment.link, segment.written.bytes(), segment.written.stateHash());
+                    : after.withSegment(segment.link, hasChanges, segment.written.bytes(), segment.written.stateHash());
         });
     }
 
-    /**
-     * Finds the segments that this member did not write and the upload state does not mention, checks them against the
-     * Raft log, and returns them. Indexes alone cannot tell a rolled-back cluster that has written again from the
-     * original.
-     */
-    private List<ChainLink> requireSameHistory(
-            BackupTimeline timeline, @Nullable Progress same, boolean resumed, boolean newTarget) throws IOException {
-        List<ChainLink> bases = newTarget || same == null ? timeline.bases() : List.of();
-        long newestBase = bases.isEmpty() ? 0 : bases.get(bases.size() - 1).lastIndex();
-        long uploaded = same == null ? 0 : same.uploadedIndex();
-        List<ChainLink> found = same == null && !bases.isEmpty()
-                ? Stream.ofNullable(timeline.chainsFrom(bases, bases.get(bases.size() - 1), Long.MAX_VALUE)
-                                .last())
-                        .filter(link -> !link.isBase())
-                        .toList()
-                : timeline.segments((resumed ? uploaded : checkedIndex) + 1, Long.MAX_VALUE);
-        long reached = same == null || same.base() == null
-                ? uploaded
-                : Math.max(uploaded, same.base().index());
-        for (ChainLink segment : found) {
-            Comparison comparison = known.contains(segment) ? Comparison.SAME : compare(timeline, segment);
-            if (comparison == Comparison.DIFFERENT
-                    || (comparison == Comparison.UNKNOWN && segment.lastIndex() > uploaded)) {
-                throw new ForkException("its log does not have the entries of " + timeline.location(segment.name())
-                        + ", as after a rollback of its disks");
+    /** Checks that the log continues the timeline, and returns the newest segments. */
+    private List<ChainLink> requireSameHistory(Own own, UploadState state, boolean resumed) throws IOException {
+        List<ChainLink> found = List.of();
+        List<ChainLink> unknown = resumed
+                ? List.of()
+                : own.timeline().segments(checkedIndex + 1, Long.MAX_VALUE).stream()
+                        .filter(segment -> !known.contains(segment))
+                        .toList();
+        if (resumed || !unknown.isEmpty()) {
+            TimelineComparison.Outcome outcome = comparison.ofEnd(own, state, unknown);
+            if (outcome.difference() != null) {
+                throw new ForkException(
+                        own, outcome.proven(), outcome.difference() + ", as after a rollback or a copy of its disks");
             }
-            reached = Math.max(reached, segment.lastIndex());
+            found = outcome.segments();
         }
-        if (newestBase > reached) {
-            throw new ForkException("it has no record of the newest base backup, as after a rollback of its disks");
-        }
+        Progress same = own.progressIn(state);
         known.clear();
-        checkedIndex = uploaded;
+        checkedIndex = same == null ? 0 : same.uploadedIndex();
         checkedMillis = context.clock().millis();
         checkedSteadyMillis = context.clock().steadyMillis();
         return found;
-    }
-
-    private Comparison compare(BackupTimeline timeline, ChainLink segment) throws IOException {
-        if (segment.lastIndex() > feed.appliedIndex()) {
-            var unused =
-                    DatastoreWaits.awaitOrThrowIo(context.store().checkLinearizable(), "catching up with the leader");
-        }
-        try (InputStream in = timeline.open(segment, context.key().envelope())) {
-            return feed.compare(in);
-        } catch (DamagedBackupException | EOFException | NoSuchFileException e) {
-            return Comparison.UNKNOWN;
-        }
     }
 
     /** Uploads a base backup. Call it after {@link #uploadSegment} has succeeded. */
@@ -307,6 +283,9 @@ final class Uploader {
             }
             ChainLink link = new ChainLink(firstIndex, written.lastIndex(), written.millis(), written.revision());
             String key = timeline.key(link.name());
+            if (link.isBase()) {
+                comparison.announceBase(own, link.lastIndex());
+            }
             if (!link.isBase() || timeline.target().find(key).isEmpty()) {
                 timeline.target().put(key, file.path());
             }

@@ -256,6 +256,7 @@ class BackupSimulationTest {
         uploads.awaitMarked(leaderName());
         setTarget(Fault.NONE);
         awaitTimelineAfter(timeline);
+        dropOtherChanges(List.of(RecoveryPoint.LATEST));
     }
 
     /** Lets a trial continue the target while the cluster is idle or down, and then follows the warning's advice. */
@@ -277,14 +278,19 @@ class BackupSimulationTest {
         if (down) {
             startAll();
         }
+        dropOtherChanges(List.of(RecoveryPoint.LATEST, RecoveryPoint.atTime(uploads.now())));
+    }
+
+    /** Checks that a restore refuses some points, and then keeps the cluster's data, as the warning offers. */
+    private void dropOtherChanges(List<RecoveryPoint> ambiguous) throws Exception {
         await("the warning", () -> uploads.status(leader()).fork() != null);
-        for (RecoveryPoint point : List.of(RecoveryPoint.LATEST, RecoveryPoint.atTime(uploads.now()))) {
+        for (RecoveryPoint point : ambiguous) {
             assertThatThrownBy(() -> uploads.restore(point)).hasMessageStartingWith("The backup has two");
         }
         ContinuousStatus warned = uploads.status(leader());
         stopAll();
-        unused = pause();
-        uploads.continues = String.valueOf(warned.fork()).replaceFirst(".*=", "");
+        var unused = pause();
+        uploads.continues = String.valueOf(warned.fork()).replaceFirst("(?s).*=", "");
         startAll();
         awaitTimelineAfter(warned.timeline());
     }

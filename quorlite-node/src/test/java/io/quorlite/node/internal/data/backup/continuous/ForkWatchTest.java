@@ -95,7 +95,7 @@ class ForkWatchTest {
         assertThatThrownBy(() -> uploads.drill("restored").run()).hasMessageContaining("timeline 1 was still running");
 
         uploads.stop("restored");
-        uploads.continues = String.valueOf(uploads.status(restored).fork()).replaceFirst(".*=", "");
+        uploads.continues = String.valueOf(uploads.status(restored).fork()).replaceFirst("(?s).*=", "");
         uploads.start("restored", restored);
 
         await("a new timeline", () -> uploads.status(restored).timeline() == 3);

@@ -6,10 +6,12 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.backup.RestoreOptions;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.internal.backup.WrongPassphraseException;
+import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.Bytes;
@@ -19,6 +21,7 @@ import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +98,39 @@ class UploadLoopTest {
 
         get(store.databases().create("app"));
         await("an upload of the new database", () -> uploads.target("n1").uploads() > before);
+    }
+
+    @Test
+    void idleClusterStopsTakingBaseBackups() throws Exception {
+        startAndUpload();
+        for (int day = 0; day < 6; day++) {
+            var unused = uploads.advance(Duration.ofDays(1));
+            Thread.sleep(300); // three upload intervals
+        }
+
+        assertThat(uploads.chains().bases()).hasSizeLessThan(4);
+    }
+
+    @Test
+    void segmentThatEndsWithAnOnlineRestoreHasTheRestoredRevision() throws Exception {
+        Path file = temp.resolve("backup.db");
+        startAndUpload();
+        try (BackupTarget target = uploads.open()) {
+            var unused = uploads.recovery(target).rebuild(RecoveryPoint.LATEST, file);
+        }
+        uploads.stop("n1");
+        try (ChangeFeed feed = store.openChangeFeed(uploads::now, uploads::now)) {
+            var restore = new FutureTask<>(
+                    () -> store.restoreCluster(file, new RestoreOptions(false, false, false, 0), sent -> {}));
+            new Thread(restore).start();
+            long before = feed.appliedIndex();
+            while (!restore.isDone()) {
+                var unused = feed.appliedIndex();
+            }
+            assertThat(feed.writeSegment("", before, null, Duration.ZERO, OutputStream.nullOutputStream())
+                            .revision())
+                    .isEqualTo(restore.get());
+        }
     }
 
     @Test
@@ -276,10 +313,13 @@ class UploadLoopTest {
         await("the new timeline", () -> uploads.status(store).timeline() == 2);
         write("after");
 
-        assertLatestIsCurrent();
+        assertThatThrownBy(() -> uploads.restore(RecoveryPoint.LATEST))
+                .hasMessageContaining("has changes that timeline 2 may lack");
         assertThat(uploads.restore(RecoveryPoint.atTime(beforeRollback))).isEqualTo(newest);
         assertThatThrownBy(() -> uploads.restore(RecoveryPoint.atTime(between)))
                 .hasMessageContaining("timeline 1 ends at 2027-01-05 14:00:00 UTC");
+        uploads.timeline = 2;
+        assertLatestIsCurrent();
         uploads.timeline = 1;
         assertThat(uploads.restore(RecoveryPoint.LATEST)).isEqualTo(newest);
     }

@@ -45,6 +45,7 @@ final class UploadingMembers implements AutoCloseable {
     @Nullable Duration drill;
 
     String continues = "";
+    String bootstrap = BootstrapChoice.DEFAULT;
     Recovery.@Nullable Result result; // of the latest restore
     int timeline;
     boolean pastMismatch;
@@ -78,7 +79,10 @@ final class UploadingMembers implements AutoCloseable {
     Datastore refound(Path data) throws IOException {
         Path file = Files.createTempDirectory(temp, "refound").resolve("backup.db");
         try (BackupTarget target = open()) {
-            continues = recovery(target).rebuild(RecoveryPoint.LATEST, file).history();
+            Recovery recovery = recovery(target);
+            continues = recovery.replacement(recovery.rebuild(RecoveryPoint.LATEST, file))
+                    .continues()
+                    .text();
         }
         var unused = Datastore.restore(file, DatastoreConfig.inDirectory(data));
         return Datastore.open(DatastoreConfig.inDirectory(data));
@@ -99,7 +103,8 @@ final class UploadingMembers implements AutoCloseable {
                 passphraseFile,
                 passphraseFile != null,
                 drill,
-                continues);
+                continues,
+                bootstrap);
         AtomicLong error = clockError(node);
         BackupClock clock = new BackupClock() {
             @Override
