@@ -1,0 +1,95 @@
+package io.quorlite.systemtests.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.testing.Full;
+import io.quorlite.testing.SafetyVerdict;
+import io.quorlite.testing.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Takes clusters of one and three nodes through seeded losses, old images, clones, corruption and recoveries, with
+ * power cuts between the durable steps. The nodes and commands are the product's, and {@link SiteOperator} follows
+ * their advice. The verdicts:
+ *
+ * <ul>
+ *   <li>Each acknowledged write that still exists is served, or a message has named its loss.
+ *   <li>No node founds a second or an empty cluster.
+ *   <li>The advice leads to a healthy cluster with a proven backup, and an ordinary recovery needs no operator.
+ * </ul>
+ *
+ * <p>A seed fixes the faults, but not the threads' timing. {@code -Dlife.seeds} sets the number of seeds.
+ */
+@Full
+@SafetyVerdict
+class LifeSimulationTest {
+    @TempDir
+    Path temp;
+
+    @Test
+    void acknowledgedWritesAreServedOrNamedAsLost() throws Exception {
+        List<String> seeds = LongStream.of(Seeds.take(Integer.getInteger("life.seeds", 24)))
+                .mapToObj(String::valueOf)
+                .toList();
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx1500m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:ReservedCodeCacheSize=128m",
+                "--enable-native-access=ALL-UNNAMED",
+                "-javaagent:" + agentJar(),
+                "-Djdk.net.hosts.file=" + hostsFile(),
+                "-Dtest.fork=" + Integer.getInteger("test.fork", 0),
+                "-cp",
+                System.getProperty("java.class.path"),
+                LifeRunner.class.getName(),
+                temp.toString()));
+        command.addAll(seeds);
+        Path output = temp.resolve("output");
+        Process runner = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            runner.waitFor(10L + seeds.size() / 2, TimeUnit.MINUTES);
+        } finally {
+            runner.destroyForcibly().waitFor();
+        }
+        for (String seed : seeds) {
+            if (Files.exists(temp.resolve(seed))) {
+                System.out.println(Files.readString(temp.resolve(seed).resolve("journal")));
+            }
+        }
+        assertThat(runner.exitValue()).as(Files.readString(output)).isZero();
+    }
+
+    private Path agentJar() throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes().putValue("Premain-Class", SimulatedOs.class.getName());
+        Path jar = temp.resolve("agent.jar");
+        new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+        return jar;
+    }
+
+    private Path hostsFile() throws IOException {
+        List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
+        for (int network = 0; network < Site.NETWORKS; network++) {
+            for (int ordinal = 0; ordinal < Site.HOSTS; ordinal++) {
+                lines.add(Site.address(network, ordinal) + " " + Site.hostName(network, "db-" + ordinal));
+            }
+        }
+        return Files.write(temp.resolve("hosts"), lines);
+    }
+}
