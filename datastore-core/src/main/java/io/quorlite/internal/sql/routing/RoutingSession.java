@@ -1,6 +1,5 @@
 package io.quorlite.internal.sql.routing;
 
-import io.quorlite.internal.sql.session.ImportStatements;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Page;
 import io.quorlite.jdbc.session.Request;
@@ -10,6 +9,7 @@ import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.jdbc.session.internal.SqlText;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

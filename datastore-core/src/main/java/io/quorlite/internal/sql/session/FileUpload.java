@@ -5,6 +5,7 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.ImportCheck;
 import io.quorlite.internal.sql.write.LeaderTransactions;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.session;
 
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.util.ArrayDeque;
 import java.util.Arrays;

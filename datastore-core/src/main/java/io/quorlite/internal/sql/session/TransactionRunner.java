@@ -17,6 +17,7 @@ import io.quorlite.internal.sql.write.LeaderTransactions;
 import io.quorlite.internal.sql.write.ScheduledTransaction;
 import io.quorlite.internal.sql.write.TransactionTranscript;
 import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;

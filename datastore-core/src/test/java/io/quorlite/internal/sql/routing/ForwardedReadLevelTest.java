@@ -2,13 +2,13 @@ package io.quorlite.internal.sql.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.internal.sql.session.ImportStatements;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import java.io.IOException;

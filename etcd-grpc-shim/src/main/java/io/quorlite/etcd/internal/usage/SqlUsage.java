@@ -5,13 +5,16 @@ import io.quorlite.jdbc.session.Page;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.server.internal.flow.ClientName;
+import io.quorlite.server.internal.grpc.AuditLog;
 import io.quorlite.server.internal.sql.SqlObserver;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Counts one client's SQL calls, and reports the slow ones. The sizes of values are estimates. Stateless. */
+/** Counts one client's SQL calls, reports the slow ones, and audits those that create or replace a database. The sizes of values are estimates. Stateless. */
 record SqlUsage(RequestUsage usage, ClientName client) implements SqlObserver {
     @Override
     public void executed(
@@ -20,6 +23,10 @@ record SqlUsage(RequestUsage usage, ClientName client) implements SqlObserver {
             @Nullable Results results,
             @Nullable SessionException failure,
             long nanos) {
+        boolean replaces = request.sql().equals(ImportStatements.REPLACE);
+        if (replaces || request.sql().equals(ImportStatements.FINISH)) {
+            audit(replaces ? "sql/replace" : "sql/import", new String(database, StandardCharsets.UTF_8), failure);
+        }
         boolean logged = usage.slowLog().admits(nanos);
         if (!logged && !usage.isCounting()) {
             return;
@@ -56,6 +63,24 @@ record SqlUsage(RequestUsage usage, ClientName client) implements SqlObserver {
     @Override
     public void denied(String database) {
         usage.sqlDenials().denied(client, "sql", "database:" + database);
+    }
+
+    @Override
+    public void created(String database) {
+        audit("sql/create", database, null);
+    }
+
+    private void audit(String action, String database, @Nullable SessionException failure) {
+        if (failure != null && failure.is(Condition.READ_ONLY)) { // a reader must not be able to flood the log
+            usage.sqlDenials().denied(client, action, "database:" + database);
+        } else {
+            AuditLog.write(
+                    client.userText(),
+                    client.addressText(),
+                    action,
+                    "database:" + database,
+                    failure == null ? AuditLog.OK : failure.sqlState());
+        }
     }
 
     private void count(byte[] database, long received, long sent) {

@@ -43,11 +43,22 @@ public final class AuthorizedSession implements Session {
                 observer.denied(name);
                 throw denied(name);
             }
-            SessionSource source = all.find(name, create && level == SqlPermissions.Level.WRITE);
+            boolean mayCreate = create && level == SqlPermissions.Level.WRITE;
+            SessionSource source = all.find(name, mayCreate);
             return new SessionSource() {
                 @Override
                 public Session open() throws SessionException {
-                    return new AuthorizedSession(source.open(), name, permissions, observer);
+                    Session opened;
+                    try {
+                        opened = (mayCreate ? all.find(name, false) : source).open();
+                    } catch (SessionException e) {
+                        if (!e.is(Condition.NO_DATABASE) || !mayCreate) {
+                            throw e;
+                        }
+                        opened = source.open();
+                        observer.created(name);
+                    }
+                    return new AuthorizedSession(opened, name, permissions, observer);
                 }
 
                 @Override

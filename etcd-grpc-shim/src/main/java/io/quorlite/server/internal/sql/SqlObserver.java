@@ -26,6 +26,9 @@ public interface SqlObserver {
     /** Reports a further page of a result. */
     default void fetched(byte[] database, Page page) {}
 
+    /** Reports that the client has created a database. If two clients do so at once, both may be reported. */
+    default void created(String database) {}
+
     /** Reports that the client has no access to a database. */
     default void denied(String database) {}
 }

@@ -49,7 +49,7 @@ class RemoteDriverErrorsTest {
         SessionHost host = new SessionHost(
                 (name, create) -> {
                     if (!create && Files.notExists(temp.resolve(name))) {
-                        throw new SessionException(Condition.UNREACHABLE, "there is no database " + name);
+                        throw new SessionException(Condition.NO_DATABASE, "there is no database " + name);
                     }
                     return new PlainSessionSource(temp.resolve(name));
                 },
@@ -93,7 +93,7 @@ class RemoteDriverErrorsTest {
             delimiter = '|',
             value = {
                 "//HERE/app?colour=red       | 08001 | unknown option \"colour\"; valid options are cacert, cert",
-                "//HERE/app?create=false     | 08001 | there is no database app",
+                "//HERE/app?create=false     | 3D000 | there is no database app",
                 "//HERE/app?create=no        | 08001 | create must be true or false",
                 "//HERE/app?connectTimeout=0 | 08001 | connectTimeout must be between 1 and",
                 "//HERE/app?password=x       | 08001 | the password option requires the user option",

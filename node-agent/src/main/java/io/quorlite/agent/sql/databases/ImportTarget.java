@@ -2,7 +2,7 @@ package io.quorlite.agent.sql.databases;
 
 import io.quorlite.agent.sql.databases.Transfer.Progress;
 import io.quorlite.agent.sql.shell.SqlErrors;
-import io.quorlite.internal.sql.session.ImportStatements;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.quorlite.agent.sql.databases.Transfer.Progress;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
-import io.quorlite.internal.sql.session.ImportStatements;
+import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;

@@ -1,4 +1,4 @@
-package io.quorlite.internal.sql.session;
+package io.quorlite.jdbc.session.internal;
 
 /**
  * The internal statements with which {@code sql import} uploads a database file to the leader. They are not SQL, so they
@@ -7,7 +7,7 @@ package io.quorlite.internal.sql.session;
  * restart at offset 0.
  */
 public final class ImportStatements {
-    static final String VERB = "IMPORT";
+    public static final String VERB = "IMPORT";
 
     /** Appends a chunk. The parameters are the chunk's offset in the file, and its bytes. Offset 0 starts a new upload. */
     public static final String APPEND = VERB + " APPEND ?, ?";
