@@ -92,8 +92,9 @@ class ChecksumVoteTest {
         awaitConverted();
         assertThat(DatastoreAccess.node(intact).sql().rebuild().done()).isZero();
 
-        cluster.start(2);
+        Datastore corrupt = cluster.start(2);
         assertConvertedAndIdentical();
+        assertThat(DatastoreAccess.node(corrupt).sql().rebuild().done()).isEqualTo(1);
     }
 
     private void awaitConverted() throws Exception {

@@ -185,7 +185,7 @@ class SqlWaysBackTest {
                 restoreOnline("restore", saved("continuous"), "--yes", "--to-time", beforeMistake.toString());
             case PARTIAL_RESTORE ->
                 restoreOnline(Stream.concat(
-                                Stream.of("restore", saved("backup"), "--yes"),
+                                Stream.of("restore", saved("backup"), "--yes", "--undo-dir", saved.toString()),
                                 samples().stream().map(sample -> "--database=" + sample.name()))
                         .toArray(String[]::new));
             case EXPORT_AND_IMPORT -> recreateEach(name -> cli("sql", "import", saved(name + ".db"), name));

@@ -66,7 +66,14 @@ class RestoredDatabasesIT {
                                 .contains("=1000"));
                 first.ok("sql", "outvoted", "-c", WRITE);
                 assertThat(first.run("sql", "tied", "-c", WRITE).all()).contains("differ without a majority");
-                first.ok("restore", backup, "--database", "tied", "--yes");
+                first.ok(
+                        "restore",
+                        backup,
+                        "--database",
+                        "tied",
+                        "--yes",
+                        "--undo-dir",
+                        cluster.folder().toString());
 
                 first.ok("upgrade", "finalize", "--yes");
                 first.ok("sql", "intact", "-c", WRITE);
