@@ -123,7 +123,7 @@ public record HealthParts(
             }
 
             @Override
-            public boolean fitsCheckpoint(long bytes) {
+            public boolean leavesSpaceForLog(long bytes) {
                 return disk.leavesSpaceForLog(bytes);
             }
 

@@ -24,8 +24,8 @@ public interface ApplySpace {
      */
     long freeBytes();
 
-    /** Returns whether a checkpoint may add {@code bytes} to a database file. A checkpoint frees its WAL, so it may use some of the space that is set aside. */
-    default boolean fitsCheckpoint(long bytes) {
+    /** Returns whether the Raft log can still be written after {@code bytes} more are used. Checkpoints and deletions free space, so they may exceed {@link #freeBytes} up to this limit. */
+    default boolean leavesSpaceForLog(long bytes) {
         return bytes <= freeBytes();
     }
 

@@ -50,6 +50,9 @@ final class ResourceWatchdog {
      */
     private static final long FAULTS_MIN = 4;
 
+    /** The number of sampling intervals for which the free disk space must last at a statement's current rate. */
+    private static final int DISK_INTERVALS = 3;
+
     private final Set<StatementLimits> connections = new HashSet<>(); // guarded by this, as is the next field
     private boolean running;
 
@@ -147,11 +150,24 @@ final class ResourceWatchdog {
         }
         long nativeBytes = ProcessUsage.nativeBytes();
         for (Sample sample : longRunning) {
-            unscannedBytes += sample.measure(nativeBytes);
+            long writtenBytes = sample.measure(nativeBytes);
+            unscannedBytes += writtenBytes;
+            checkDisk(sample, writtenBytes);
         }
         checkNativeMemory(longRunning, nativeBytes);
         if (unscannedBytes >= SCAN_AFTER_BYTES && System.nanoTime() - nextScanNanos >= 0) {
             checkTempFiles(longRunning);
+        }
+    }
+
+    /** Interrupts a statement whose WAL is about to fill the disk. SQLite's page limit does not count the pages that a statement rewrites. */
+    private static void checkDisk(Sample sample, long writtenBytes) throws SQLException {
+        if (writtenBytes > 0 && !sample.limits.space().leavesSpaceForLog(DISK_INTERVALS * writtenBytes)) {
+            sample.limits.stop(
+                    sample.run,
+                    SqlFailure.ofLimit(
+                            SqlFailure.NO_SPACE,
+                            "the statement was about to fill the disk of the leader; free disk space, or change fewer rows at a time"));
         }
     }
 

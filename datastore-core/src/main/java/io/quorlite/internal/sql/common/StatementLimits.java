@@ -22,6 +22,7 @@ public final class StatementLimits {
     private SessionMemory.Account account = SessionMemory.unlimited();
     private int valueBytesMax = VALUE_BYTES_MAX;
     private volatile LongSupplier tempBytesMax = () -> Long.MAX_VALUE;
+    private volatile ApplySpace space = ApplySpace.UNLIMITED;
 
     // guarded by this
     private @Nullable Run run;
@@ -52,6 +53,15 @@ public final class StatementLimits {
      */
     public void limitTempFiles(LongSupplier bytesMax) {
         tempBytesMax = bytesMax;
+    }
+
+    /** Sets the disk of a write connection. A statement that is about to fill that disk is interrupted. */
+    public void limitDisk(ApplySpace disk) {
+        space = disk;
+    }
+
+    ApplySpace space() {
+        return space;
     }
 
     long tempBytesMax() {

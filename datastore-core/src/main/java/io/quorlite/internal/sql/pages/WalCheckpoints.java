@@ -189,7 +189,7 @@ public final class WalCheckpoints implements AutoCloseable {
     /** Returns whether the disk has space for a checkpoint. A checkpoint that filled the disk would make the next write of the Raft log fail. */
     public boolean fits() throws IOException {
         long growth = pages.checkpointGrowth();
-        return growth == 0 || space.fitsCheckpoint(growth);
+        return growth == 0 || space.leavesSpaceForLog(growth);
     }
 
     /** Makes the WAL that an earlier process has left durable, with a checkpoint if possible. */

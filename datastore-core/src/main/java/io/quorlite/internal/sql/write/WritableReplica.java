@@ -149,6 +149,7 @@ public final class WritableReplica implements AutoCloseable {
                     ? Math.min(LegacyFormat.STATEMENT_NANOS_MAX, settings.statementNanosMax())
                     : settings.statementNanosMax());
             writer.limitFile(new FileLimit(connection, settings.quota(), id, settings.space(), committed::bytes));
+            writer.limits().limitDisk(settings.space());
             // Allow temporary files of twice the database's size beyond the normal limit. A write needs a statement
             // journal, and CREATE INDEX sorts its whole table; both
             // must work even when the quota is reached.

@@ -9,11 +9,14 @@ import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.TableDump;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No step of a write takes more disk space than SQL databases may use, because the Raft log needs the rest. */
@@ -31,7 +34,7 @@ class SmallDiskTest {
 
     /** The space that the files of one database leave. */
     private final class SmallDisk implements ApplySpace {
-        long capacity = Long.MAX_VALUE;
+        volatile long capacity = Long.MAX_VALUE;
 
         long used() {
             return file().toFile().length()
@@ -130,6 +133,24 @@ class SmallDiskTest {
                                     .asString()
                                     .contains("free disk space"));
             assertThat(disk.isExhausted()).isFalse();
+        }
+    }
+
+    /** The statement adds no page, but its WAL grows. Its subquery makes it run long enough for the watchdog's samples. */
+    @Test
+    @RealTime
+    @EnabledOnOs(OS.LINUX)
+    void watchdogStopsStatementWhoseWalDoesNotFit() throws Exception {
+        try (WritableReplica leader = open()) {
+            commit(leader, TABLE, FILL_8_MIB);
+            disk.leave(0);
+
+            assertThatThrownBy(
+                            () -> Replicas.build(
+                                    leader,
+                                    9,
+                                    "UPDATE t SET n = (WITH RECURSIVE c(i) AS (SELECT t.n UNION ALL SELECT i + 1 FROM c WHERE i < 4000) SELECT max(i) FROM c)"))
+                    .hasMessageContaining("about to fill the disk");
         }
     }
 
