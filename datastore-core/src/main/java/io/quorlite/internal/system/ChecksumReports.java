@@ -78,7 +78,7 @@ public record ChecksumReports(SortedSet<Long> members, SortedMap<Long, Integer> 
      * Returns the checksum that has won the vote, or null if none has. While reports are missing, a checksum needs as
      * many votes as a quorum has members, and at least two.
      *
-     * @param complete whether all members that can report have done so
+     * @param complete whether no further report is awaited
      */
     public @Nullable Long winner(long voters, boolean complete) {
         return complete || mostVotes() >= Math.max(2, voters / 2 + 1) ? leading() : null;

@@ -162,19 +162,27 @@ public final class ChecksumVote {
         List<Member> missing = members.stream()
                 .filter(member -> !reports.members().contains(member.id()))
                 .toList();
-        boolean complete = missing.stream().noneMatch(member -> starting || canReport(member));
+        boolean othersAreOlder = !starting && missing.stream().noneMatch(this::canReport);
+        boolean complete = missing.isEmpty() || (othersAreOlder && reports.mostVotes() > 1);
         Long winner = reports.winner(
                 members.stream().filter(member -> !member.learner()).count(), complete);
         if (winner == null ? complete && reports.votes().isEmpty() : winner == own) {
-            // A continuous backup may start from an outvoted replica, and only a group of all pages repairs that copy.
+            if (starting && !missing.isEmpty()) {
+                return; // the missing reports may still allow a conversion in place
+            }
+            // A continuous backup may start from an unconfirmed replica, and only a group of all pages repairs that
+            // copy.
             boolean inPlace = Feature.IN_PLACE_CONVERSION.isEnabled(version)
-                    && reports.votes().size() <= 1;
+                    && reports.votes().size() <= 1
+                    && missing.isEmpty();
             database.restored().setPermit(new ConversionPermit(inPlace ? Kind.IN_PLACE : Kind.ALL_PAGES, own, ""));
         } else if (winner != null && (reports.mostVotes() > 1 || !databases.isFromSnapshot(database.id()))) {
             PageChecksums.requireEqual(own, winner);
         } else if (complete || !starting) {
             String obstacle = obstacle(missing);
-            database.restored().setPermit(new ConversionPermit(Kind.DENIED, 0, obstacle));
+            // A rolling upgrade waits for a healthy cluster, and only its next step brings the missing reports.
+            Kind kind = othersAreOlder && !missing.isEmpty() ? Kind.UNCHECKED : Kind.DENIED;
+            database.restored().setPermit(new ConversionPermit(kind, 0, obstacle));
             warn(database, ballot, obstacle);
         }
     }

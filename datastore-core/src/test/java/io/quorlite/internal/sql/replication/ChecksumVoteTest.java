@@ -22,6 +22,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +79,7 @@ class ChecksumVoteTest {
     }
 
     @Test
-    void quorumConvertsInPlaceAndAbsentCorruptMemberIsRepaired() throws Exception {
+    void replicasWithDifferentHeadersNeedNoRepair() throws Exception {
         try (RandomAccessFile file =
                 new RandomAccessFile(file(1).toFile(), "rw")) { // SQLite's change counters may differ
             for (int offset : new int[] {24, 92}) {
@@ -86,15 +87,11 @@ class ChecksumVoteTest {
                 file.writeInt(77);
             }
         }
-        corrupt(2);
-        cluster.start(0);
-        Datastore intact = cluster.start(1);
-        awaitConverted();
-        assertThat(DatastoreAccess.node(intact).sql().rebuild().done()).isZero();
+        List<Datastore> members = cluster.startAll().members();
 
-        Datastore corrupt = cluster.start(2);
         assertConvertedAndIdentical();
-        assertThat(DatastoreAccess.node(corrupt).sql().rebuild().done()).isEqualTo(1);
+        assertThat(members)
+                .allMatch(store -> DatastoreAccess.node(store).sql().rebuild().done() == 0);
     }
 
     private void awaitConverted() throws Exception {

@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Drives an {@link WritableReplica} without a scheduler or a log. A commit group is represented by the list of its log entries. */
@@ -38,13 +39,19 @@ public final class Replicas {
     }
 
     static WritableReplica open(Path file, BooleanSupplier replicatesPages, ApplySpace space) throws IOException {
+        return open(file, replicatesPages, space, () -> ConversionPermit.UNCHECKED);
+    }
+
+    static WritableReplica open(
+            Path file, BooleanSupplier replicatesPages, ApplySpace space, Supplier<ConversionPermit> permit)
+            throws IOException {
         ReplicaSettings settings = new ReplicaSettings(
                 replicatesPages,
                 SqlExtensions.NONE,
                 TimeUnit.SECONDS.toNanos(30),
                 new SqlQuota(List.of()),
                 space,
-                () -> ConversionPermit.UNCHECKED);
+                permit);
         return WritableReplica.open(
                 file, 1, settings, new PageChecksums(), InMemoryMember.THREADS, InMemoryMember::fail);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
@@ -55,6 +56,7 @@ class WritableReplicaTest {
     private boolean replicatesPages;
     private long index;
     private long seed;
+    private ConversionPermit permit = ConversionPermit.UNCHECKED;
 
     private void open(GroupFormat format) throws Exception {
         replicatesPages = format != GroupFormat.STATEMENTS;
@@ -64,7 +66,7 @@ class WritableReplicaTest {
     }
 
     private WritableReplica open(String file) throws IOException {
-        return Replicas.open(directory.resolve(file), () -> replicatesPages);
+        return Replicas.open(directory.resolve(file), () -> replicatesPages, ApplySpace.UNLIMITED, () -> permit);
     }
 
     @AfterEach
@@ -424,6 +426,23 @@ class WritableReplicaTest {
     /** A restored file has no page checksums yet, so only the other members can notice that the leader's copy has changed. */
     @Test
     void conversionOfRestoredDatabaseKeepsRowsThatTheLeaderHasLost() throws Exception {
+        restoreDifferingReplicas(ConversionPermit.Kind.ALL_PAGES);
+
+        commit("INSERT INTO t(b) VALUES ('second')");
+
+        assertThat(read(directory.resolve("follower.db.diverged"))).isEqualTo("first");
+    }
+
+    @Test
+    void followerWithOtherPagesRejectsConversionInPlace() throws Exception {
+        restoreDifferingReplicas(ConversionPermit.Kind.IN_PLACE);
+        List<SqlEntry> group = make("CREATE TABLE other(a)");
+
+        assertThatThrownBy(() -> Replicas.apply(follower, group, 2)).isInstanceOf(CorruptDatabaseException.class);
+        assertThat(Replicas.apply(leader, group, 2)).isNull();
+    }
+
+    private void restoreDifferingReplicas(ConversionPermit.Kind granted) throws Exception {
         open(GroupFormat.CHANGED_PAGES);
         leader.close();
         follower.close();
@@ -432,10 +451,7 @@ class WritableReplicaTest {
         leader = open("leader.db");
         follower = open("follower.db");
         leader.writer().run("DELETE FROM t", List.of(), RowSink.DISCARD);
-
-        commit("INSERT INTO t(b) VALUES ('second')");
-
-        assertThat(read(directory.resolve("follower.db.diverged"))).isEqualTo("first");
+        permit = new ConversionPermit(granted, leader.computeChecksum(), "");
     }
 
     /** Interrupts the writer repeatedly, because an interrupt may arrive before the statement starts. */

@@ -56,6 +56,9 @@ class RestoredDatabasesIT {
 
                 second.ok("restore", backup, "--yes"); // release 0.5 adds no checksums
                 assertRows(nodes);
+                first.ok("move-leader", first.name());
+                assertThat(first.run("sql", "intact", "-c", WRITE).all()).contains("start or upgrade");
+                first.ok("status", "--wait=ha");
                 corruptAndUpgrade(second, "tied", "5000");
                 corruptAndUpgrade(third, "tied|outvoted", "9000");
                 Waiting.until(
