@@ -6,7 +6,8 @@ package io.quorlite.datastore;
  * @param bytes the size of the database file and its WAL
  * @param lagEntries how many log entries the database lags behind the member's applied index
  * @param needsCopy whether this replica is corrupt, incomplete or diverged; it serves no requests until it has
- *     installed another member's snapshot
+ *     installed another member's snapshot. Also set while the members cannot agree on a database that an earlier
+ *     release restored; that database rejects only writes
  * @param lacksRoom whether the member has paused the database. The cause is a full disk, a hung statement or an error, which
  *     the member logs
  */
