@@ -14,10 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests when a query uses SQLite's own date and math functions, and when their repeatable replacements. */
+/** Tests when a query uses SQLite's own date functions, and that its results agree with those of writes. */
 class BuiltInFunctionsTest {
     private static final String REPLACED =
-            "SELECT DISTINCT name FROM pragma_function_list WHERE NOT builtin AND name IN ('date', 'sin') ORDER BY 1";
+            "SELECT DISTINCT name FROM pragma_function_list WHERE NOT builtin AND name = 'date'";
 
     private Datastore store;
     private Connection sql;
@@ -43,7 +43,7 @@ class BuiltInFunctionsTest {
     void onlyTransactionsThatMayWriteUseReplacements() throws Exception {
         assertThat(rows(sql, REPLACED)).isEmpty();
         sql.setAutoCommit(false);
-        assertThat(rows(sql, REPLACED)).containsExactly("date", "sin");
+        assertThat(rows(sql, REPLACED)).containsExactly("date");
         sql.rollback();
         sql.setReadOnly(true);
         assertThat(rows(sql, REPLACED)).isEmpty();
@@ -63,20 +63,38 @@ class BuiltInFunctionsTest {
     }
 
     @Test
+    void queryFindsEveryStoredResultOfMathFunctions() throws Exception {
+        String calls = "sin(x), tan(x), exp(x / 7.0), ln(x), log(x), log2(x), pow(x, 0.3), asinh(x), sqrt(x)";
+        run(
+                sql,
+                "CREATE TABLE stored(x, a, b, c, d, e, f, g, h, i)",
+                "INSERT INTO stored SELECT x, " + calls + " FROM log");
+        String found = "SELECT count(*) FROM stored WHERE (a, b, c, d, e, f, g, h, i) = (" + calls + ")";
+        assertThat(rows(sql, found)).containsExactly("1000");
+        sql.setReadOnly(true);
+        sql.setAutoCommit(false);
+        assertThat(rows(sql, found)).containsExactly("1000");
+    }
+
+    @Test
     void indexOnMathFunctionFindsEveryRow() throws Exception {
         String found = "SELECT count(*) FROM log a WHERE EXISTS(SELECT 1 FROM log WHERE sin(x) = sin(a.x + 0))";
         assertThat(rows(sql, found)).containsExactly("1000");
         run(sql, "CREATE INDEX i ON log(\"SIN\" /* of */ (x))");
         assertThat(rows(sql, found)).containsExactly("1000");
         assertThat(rows(sql, "PRAGMA integrity_check")).containsExactly("ok");
-        assertThat(rows(sql, REPLACED)).containsExactly("sin");
+        assertThat(rows(sql, REPLACED)).isEmpty();
     }
 
     @Test
-    void generatedColumnsAndPartialIndexesKeepReplacements() throws Exception {
+    void generatedColumnKeepsReplacements() throws Exception {
         run(sql, "ALTER TABLE log ADD day AS (trim(date(at, 'localtime')))");
         assertThat(rows(sql, "SELECT count(day) FROM log")).containsExactly("1000");
-        run(sql, "CREATE INDEX i ON log(x) WHERE exp(x) > 5");
-        assertThat(rows(sql, REPLACED)).containsExactly("date", "sin");
+    }
+
+    @Test
+    void partialIndexKeepsReplacements() throws Exception {
+        run(sql, "CREATE INDEX i ON log(x) WHERE \"DATE\" /* of */ (at) > '2000'");
+        assertThat(rows(sql, REPLACED)).containsExactly("date");
     }
 }

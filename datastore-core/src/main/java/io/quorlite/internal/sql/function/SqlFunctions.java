@@ -6,10 +6,8 @@ import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.StatementLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.DoubleBinaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +41,7 @@ public final class SqlFunctions implements AutoCloseable {
 
     private final DeterministicContext context;
     private final PlainSqlite sqlite;
-    private final Set<FunctionFamily> replaced = EnumSet.noneOf(FunctionFamily.class);
+    private boolean timeReplaced;
 
     private SqlFunctions(DeterministicContext context, PlainSqlite sqlite) {
         this.context = context;
@@ -56,13 +54,13 @@ public final class SqlFunctions implements AutoCloseable {
      */
     public static SqlFunctions on(Connection connection, DeterministicContext deterministicContext)
             throws SQLException {
-        SqlFunctions functions = withoutFamilies(connection, deterministicContext);
-        functions.replace(connection, EnumSet.allOf(FunctionFamily.class));
+        SqlFunctions functions = withNativeTime(connection, deterministicContext);
+        functions.replaceTime(connection);
         return functions;
     }
 
-    /** Registers the functions like {@link #on}, but keeps SQLite's own for each {@link FunctionFamily}. */
-    public static SqlFunctions withoutFamilies(Connection connection, DeterministicContext deterministicContext)
+    /** Registers the functions like {@link #on}, but keeps SQLite's faster date and time functions. */
+    public static SqlFunctions withNativeTime(Connection connection, DeterministicContext deterministicContext)
             throws SQLException {
         SqlFunctions functions = new SqlFunctions(deterministicContext, new PlainSqlite());
         add(connection, "total_changes", 0, PLAIN, call -> deterministicContext.totalChanges());
@@ -72,20 +70,17 @@ public final class SqlFunctions implements AutoCloseable {
             Function.create(connection, name, new Variance(name), 1, INNOCUOUS);
         }
         functions.addRandom(connection);
+        // SQLite's results differ in the last bits, so a query would not find the values that writes have stored.
+        functions.addMath(connection);
         functions.addExtensions(connection);
         return functions;
     }
 
-    /** Replaces more of SQLite's functions, permanently. Statements that are already prepared keep the old functions. */
-    public void replace(Connection connection, Set<FunctionFamily> families) throws SQLException {
-        for (FunctionFamily family : families) {
-            if (!replaced.contains(family)) {
-                switch (family) {
-                    case TIME -> addTime(connection);
-                    case MATH -> addMath(connection);
-                }
-                replaced.add(family);
-            }
+    /** Replaces SQLite's date and time functions permanently, except in statements that are already prepared. */
+    public void replaceTime(Connection connection) throws SQLException {
+        if (!timeReplaced) {
+            addTime(connection);
+            timeReplaced = true;
         }
     }
 

@@ -11,15 +11,14 @@ import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.function.CollationGuard;
 import io.quorlite.internal.sql.function.DeterministicContext;
-import io.quorlite.internal.sql.function.FunctionFamily;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.function.SqlFunction;
 import io.quorlite.internal.sql.function.SqlFunctions;
+import io.quorlite.internal.sql.function.TimeFunction;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,9 +67,9 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, StatementLimits.VALUE_BYTES_MAX);
         SqlWriter.configure(connection);
-        functions = SqlFunctions.withoutFamilies(connection, context);
-        for (String name : extensions.names()) { // so that an overridden name resolves as on the write connection
-            functions.replace(connection, FunctionFamily.of(name));
+        functions = SqlFunctions.withNativeTime(connection, context);
+        if (extensions.names().stream().anyMatch(TimeFunction::includes)) {
+            functions.replaceTime(connection); // so that an overridden name resolves as on the write connection
         }
         limits = new StatementLimits(connection);
         CollationGuard collations = new CollationGuard(connection, limits);
@@ -189,16 +188,17 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         return replayable;
     }
 
-    /** Replaces those of SQLite's faster functions on whose results a replay or the schema depends. */
+    /** Replaces SQLite's faster date functions if a replay or the schema depends on their results. */
     private void replaceFunctions() throws SqlFailure {
         try {
             if (replayable) {
-                functions.replace(connection, EnumSet.allOf(FunctionFamily.class));
+                functions.replaceTime(connection);
                 return;
             }
             for (SchemaObject object : SchemaObject.readAll(connection)) {
-                if (object.is("table") || object.is("index")) {
-                    functions.replace(connection, FunctionFamily.calledBy(object.sql(), object.is("index")));
+                if ((object.is("table") || object.is("index"))
+                        && TimeFunction.isCalledBy(object.sql(), object.is("index"))) {
+                    functions.replaceTime(connection);
                 }
             }
         } catch (SQLException e) {

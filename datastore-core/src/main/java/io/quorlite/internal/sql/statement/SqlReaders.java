@@ -117,7 +117,7 @@ public final class SqlReaders implements AutoCloseable {
      *
      * @param abort makes the borrower return the connection soon; called repeatedly by {@link #abortOld}, and must not
      *     block
-     * @param replayable whether the write connection may have to repeat the results, which slows date and math functions
+     * @param replayable whether the write connection may have to repeat the results, which slows date functions
      */
     public ReadConnection<SqlReader> borrow(Runnable abort, boolean replayable) throws SqlFailure {
         ReadConnection<SqlReader> taken = lend(abort, replayable);
