@@ -32,7 +32,7 @@ import org.sqlite.SQLiteErrorCode;
 
 /**
  * A private copy of a SQLite file as of the time it was opened, so that other applications may write to the file. This
- * class reads only stored values. The node decides whether the schema and the rows are acceptable.
+ * class reads only stored values. Only the node evaluates the schema's expressions and collations.
  */
 public final class SqliteFile implements AutoCloseable {
     private static final List<String> ROWIDS = List.of("rowid", "_rowid_", "oid");
@@ -57,6 +57,7 @@ public final class SqliteFile implements AutoCloseable {
     private final LongPredicate hasTempSpace;
     private final TemporaryDirectory directory;
     private final Connection connection;
+    private boolean hasCustomCollation;
 
     /**
      * The file's tables, and the CREATE statements of its other objects.
@@ -162,6 +163,7 @@ public final class SqliteFile implements AutoCloseable {
                 "SELECT * FROM (SELECT name FROM pragma_collation_list UNION SELECT coll FROM sqlite_schema tree,"
                         + " pragma_index_xinfo(tree.name) WHERE rootpage > 0) WHERE upper(name) NOT IN ('BINARY', 'NOCASE', 'RTRIM')",
                 row -> row.getString(1))) {
+            hasCustomCollation = true;
             Collation.create(connection, name, new Collation() {
                 @Override
                 protected int xCompare(String left, String right) {
@@ -182,6 +184,13 @@ public final class SqliteFile implements AutoCloseable {
 
     boolean enforcesForeignKeys() throws SQLException {
         return number(DatabaseForeignKeys.IS_ON) == 1;
+    }
+
+    /** Returns false if a foreign key may depend on the node's collations, or through a virtual column on its functions. */
+    boolean canCheckForeignKeys() throws SQLException {
+        String virtualColumns = "SELECT count(*) FROM sqlite_schema tree, pragma_table_xinfo(tree.name)"
+                + " WHERE rootpage > 0 AND hidden = 2";
+        return !hasCustomCollation && number(virtualColumns) == 0;
     }
 
     boolean isUtf8() throws SQLException {

@@ -94,7 +94,7 @@ public final class Transfer implements AutoCloseable {
     public void copy() {
         try {
             if (source.isUtf8() && target.acceptsPages()) {
-                target.upload(source.compact(), progress);
+                copyPages();
             } else {
                 copyRows();
             }
@@ -127,7 +127,28 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** Adds an error code and advice to the node's reason for rejecting the file. */
+    /** Uploads the file. Also checks its foreign keys, because a leader of 0.5 or earlier leaves that to the client. */
+    private void copyPages() throws SQLException, IOException {
+        boolean enforced = source.enforcesForeignKeys();
+        boolean locally = source.canCheckForeignKeys();
+        if (enforced && locally) {
+            rejectOrphansIn(source.text("PRAGMA foreign_key_check"));
+        }
+        target.upload(source.compact(), progress);
+        if (enforced && !locally) {
+            rejectOrphansIn(target.text("PRAGMA foreign_key_check"));
+        }
+    }
+
+    private static void rejectOrphansIn(@Nullable String table) throws SQLException {
+        if (table != null) {
+            throw new SQLException(
+                    "table " + table + " violates a foreign key: some rows reference rows that do not exist",
+                    Condition.FOREIGN_KEY.sqlState());
+        }
+    }
+
+    /** Adds an error code and advice to the reason for rejecting the file. */
     private static AgentException rejection(SQLException failure) {
         AgentException plain = SqlErrors.of(failure);
         String message = String.valueOf(plain.getMessage());

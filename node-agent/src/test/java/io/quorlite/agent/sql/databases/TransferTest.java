@@ -240,6 +240,7 @@ class TransferTest {
             strings = {
                 "(a, b, c AS (a REGEXP '7$') NOT NULL)",
                 "(a, b, c INTEGER AS (same(b)), d AS (same(a)) STORED UNIQUE)",
+                "(a UNIQUE, b, d AS (same(a)) STORED REFERENCES t(a)); CREATE UNIQUE INDEX i ON t(same(a))",
                 "(a, b, d AS (power(b, 2) + log(b + 1)))",
                 "(a TEXT COLLATE backwards UNIQUE, b); CREATE INDEX i ON t(b DESC, a) WHERE same(b)",
                 "(a, b, PRIMARY KEY (b DESC, a COLLATE backwards)) WITHOUT ROWID; CREATE INDEX i ON t(a)"
@@ -297,6 +298,42 @@ class TransferTest {
             transfer.compare();
         }
         assertThat(value("UPDATE c SET a = a + 1 RETURNING a")).isEqualTo("8");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, DEFAULT 7, 0", "true, AS (b + 1), 2", "false, AS (b + 1), 0"})
+    void reportsOrphanRowsWithLeaderOfAnyRelease(boolean oldLeader, String key, String tablesLeft) throws Exception {
+        write("CREATE TABLE p(id INTEGER PRIMARY KEY);\nCREATE TABLE c(b, a " + key
+                + " REFERENCES p);\nINSERT INTO c(b) VALUES (6)");
+        if (oldLeader) {
+            target = withoutKeyCheck(DataSource.class, target);
+        }
+        assertThatThrownBy(this::importFile)
+                .hasMessageContaining("c violates a foreign key")
+                .isInstanceOfSatisfying(
+                        AgentException.class, e -> assertThat(e.code()).isEqualTo("FOREIGN_KEYS"));
+        assertThat(value("SELECT count(*) FROM sqlite_schema")).isEqualTo(tablesLeft);
+    }
+
+    /** Imitates a leader of 0.5 by turning an import into a restore, which checks no foreign keys. */
+    private static <T> T withoutKeyCheck(Class<T> type, T real) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
+            boolean finishes = args != null && ImportStatements.FINISH.equals(args[0]);
+            Object result = method.invoke(real, finishes ? new Object[] {ImportStatements.REPLACE} : args);
+            return result instanceof Connection opened ? withoutKeyCheck(Connection.class, opened) : result;
+        }));
+    }
+
+    @Test
+    void acceptsForeignKeyThatMatchesOnlyWithNodesCollation() throws Exception {
+        try (Connection connection = store.databases().dataSource("old").getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE p(a TEXT COLLATE backwards PRIMARY KEY); CREATE TABLE c(a REFERENCES p);"
+                    + " INSERT INTO p VALUES ('a'), ('b'), ('c'); INSERT INTO c SELECT a FROM p");
+        }
+        store.databases().export("old", file);
+        importFile();
+        assertThat(value("SELECT count(*) FROM c")).isEqualTo("3");
     }
 
     /** The compaction would copy the rows of a page that two tables share into both. */
