@@ -33,6 +33,7 @@ public final class WriterDeadline {
     }
 
     synchronized void setRunning(boolean now) {
+        notifyAll();
         running = now;
         interrupted = false;
         overdueChecks = 0;
@@ -66,8 +67,17 @@ public final class WriterDeadline {
     public synchronized void check() throws SQLException {
         if (isOverdue()) {
             overdueChecks++;
+            notifyAll();
             interrupt();
         }
+    }
+
+    /** Waits until no statement is running. Returns false as soon as {@link #check} finds the statement hung. */
+    public synchronized boolean awaitEnd() throws InterruptedException {
+        while (running && !isHung()) {
+            wait();
+        }
+        return !running;
     }
 
     /** Returns whether the running statement has ignored its timeout, for example in a function that does not return. */

@@ -303,6 +303,22 @@ final class OnDemandDatabase {
         }
     }
 
+    /** Waits for the running write statement, and fails if it hangs: the file cannot be closed while SQLite uses it. */
+    void awaitReplaceable() throws IOException {
+        OpenDatabase now = open;
+        try {
+            if (now != null && !now.scheduler().deadline().awaitEnd()) {
+                throw new IOException(
+                        "cannot install the snapshot: a statement in the SQL database " + Long.toHexString(id)
+                                + " hangs beyond its timeout, probably in an application's function or an extension;"
+                                + " kill the process and start it again");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while waiting for a statement in " + path, e);
+        }
+    }
+
     boolean hasHungWriter() {
         OpenDatabase now = open;
         return now != null && now.scheduler().deadline().isHung();

@@ -231,8 +231,20 @@ public final class SqlDatabases implements AutoCloseable {
      * Installs verified snapshots, by database id, replacing any existing files. The databases serve no client until
      * {@link #begin}. A crash may leave only some replaced, which is safe because each database file records its own
      * applied log index.
+     *
+     * @throws IOException also if a write hangs in one of the databases; nothing has been replaced in that case
      */
-    public synchronized void replace(Map<Long, Path> copies) throws IOException {
+    public void replace(Map<Long, Path> copies) throws IOException {
+        for (long id : copies.keySet()) {
+            SqlDatabase replaced = databases.get(id);
+            if (replaced != null) {
+                replaced.file().awaitReplaceable();
+            }
+        }
+        replaceFiles(copies);
+    }
+
+    private synchronized void replaceFiles(Map<Long, Path> copies) throws IOException {
         for (Map.Entry<Long, Path> copy : copies.entrySet()) {
             SqlDatabase replaced = databases.remove(copy.getKey());
             if (replaced != null) {

@@ -7,6 +7,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
@@ -120,6 +121,31 @@ class HungWriterTest {
                 released.countDown();
             }
             assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+        }
+    }
+
+    @Test
+    void snapshotInstallationFailsInsteadOfWaitingForHungWriter() throws Exception {
+        try (Datastore store =
+                Datastore.open(configure(DatastoreConfig.builder(folder.resolve("data")), Duration.ofSeconds(1))
+                        .build())) {
+            StoreSnapshots snapshots = DatastoreAccess.node(store).sql().snapshots();
+            Path copy = folder.resolve("snapshot");
+            FutureTask<Long> write = hang(store);
+            try {
+                snapshots.copyTo(copy);
+                FutureTask<Boolean> installation = new FutureTask<>(() -> {
+                    snapshots.install(copy, keys -> {});
+                    return true;
+                });
+                new Thread(installation).start();
+                assertThatThrownBy(() -> installation.get(20, TimeUnit.SECONDS))
+                        .hasMessageContainingAll("cannot install the snapshot", "hangs beyond its timeout");
+            } finally {
+                released.countDown();
+            }
+            assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+            assertThat(value(store, "INSERT INTO t VALUES (10) RETURNING a")).isEqualTo(10);
         }
     }
 
