@@ -1213,14 +1213,26 @@ paths:
       operationId: rejoin
       tags: [Joining]
       summary: Replace the calling member
-      description: A node with corrupt files calls this with its own certificate. The cluster removes its member, and returns a token for its name.
+      description: A node with corrupt or lost files calls this with its own certificate. The cluster removes its member, and returns a token for its name.
       x-access: operate
+      parameters:
+        - name: tokenOnly
+          in: query
+          description: Keeps the member, so that the node can store the token before its certificate is revoked. Release 0.5 ignores both parameters.
+          schema: {type: boolean, default: false}
+        - name: removeOnly
+          in: query
+          description: Creates no token.
+          schema: {type: boolean, default: false}
       responses:
         '200':
-          description: A new join token.
+          description: A new join token or, with `removeOnly`, the removed member.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/NewToken'}
+              schema:
+                anyOf:
+                  - {$ref: '#/components/schemas/NewToken'}
+                  - {$ref: '#/components/schemas/MemberResult'}
         '409':
           $ref: '#/components/responses/Error'
           description: The caller is not a member, is still running, or is needed for the quorum.

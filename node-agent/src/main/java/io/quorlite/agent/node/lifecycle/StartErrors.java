@@ -143,7 +143,7 @@ public final class StartErrors {
     }
 
     private static String afterLossOfEtcdMember() {
-        return "Otherwise move the directory's contents away, or replace the volume. If other members have the data, first run 'etcdctl member remove'"
+        return "Otherwise start with an empty directory or volume, and keep the old one: it may hold backups or remains of the data. If other members have the data, first run 'etcdctl member remove'"
                 + " and 'etcdctl member add', unless --quorlite-replicas is set. If no member has the data, the new cluster restores its continuous backup, or else starts empty.";
     }
 }
