@@ -94,12 +94,8 @@ record MemberBootstrap(
         }
         if (cluster.others().isEmpty() && action != StartAction.JOIN) {
             StartNotice.post(folder, "it has no data, and is waiting to restore its backup, if there is one");
-            try {
-                founder.await(
-                        soleMember(folder, cluster.self().name(), cluster.self().peerAddress()));
-            } finally {
-                StartNotice.withdraw(folder);
-            }
+            founder.await(
+                    soleMember(folder, cluster.self().name(), cluster.self().peerAddress()));
             return founder.hasRestored() ? resume(flags, folder) : founding(cluster, token);
         }
         return foundOrRejoin(cluster, token, port, action, founder);

@@ -6,10 +6,13 @@ import io.quorlite.internal.support.FileTrees;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.EtcdClients;
+import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +21,26 @@ import org.junit.jupiter.api.Test;
 @RealTime
 @SafetyVerdict
 class LostDataTest {
+    @Test
+    void statusShowsWhyAFounderWaitsUntilItStarts() throws Exception {
+        try (AgentCluster cluster = AgentCluster.create()) {
+            AgentNode node = cluster.node(1);
+            Path target = cluster.folder().resolve("unmounted");
+            node.environment("NODE_AGENT_BACKUP_CONTINUOUS_TARGET", target.toString());
+            node.environment("NODE_AGENT_LISTEN_CLIENT", "127.0.0.1:" + FreePorts.drawOne());
+            var unused = node.begin("run");
+
+            Polling.await("the notice", () -> node.run("status").all().contains("waiting to restore its backup: "));
+            assertThat(node.run("status").all())
+                    .contains(target.toString(), "backup.continuous.bootstrap")
+                    .doesNotContain("..");
+
+            Files.createDirectory(target);
+            Polling.await("the start", () -> node.process().isPresent());
+            assertThat(node.directory().resolve("run/waiting")).doesNotExist();
+        }
+    }
+
     @Test
     void singleNodeRefusesToStartEmptyAndARestoreSurvivesAFoundersMarker() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(1)) {

@@ -21,6 +21,7 @@ import org.slf4j.Logger;
 public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder founder, DataFolder folder) {
     private static final Logger LOG = Loggers.getLogger(ReplicaBootstrap.class);
 
+    private static final String NOT_RESTORED = "the backup is not restored yet";
     private static final long PAUSE_MILLIS = 300;
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -51,7 +52,9 @@ public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder fo
             if (bootstrap != null) {
                 return bootstrap;
             }
-            StartNotice.post(folder, "it has no data, and is waiting: " + String.join("; ", obstacles));
+            if (!obstacles.contains(NOT_RESTORED)) { // otherwise the founder has posted the exact reason
+                StartNotice.post(folder, "it has no data, and is waiting: " + String.join("; ", obstacles));
+            }
             if (System.nanoTime() - logged >= LOG_INTERVAL_NANOS) {
                 logged = System.nanoTime();
                 LOG.info("this member has no data, and is waiting to join: {}", String.join("; ", obstacles));
@@ -89,7 +92,7 @@ public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder fo
             return null;
         }
         if (!founder.prepare()) {
-            obstacles.add("the backup is not restored yet");
+            obstacles.add(NOT_RESTORED);
             return null;
         }
         LOG.info("founding a new cluster, because all {} members are empty", count);

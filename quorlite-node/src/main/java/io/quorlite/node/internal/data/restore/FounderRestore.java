@@ -18,6 +18,7 @@ import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.host.config.StartNotice;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.RestoreDestination;
@@ -131,13 +132,18 @@ public final class FounderRestore {
 
     /** Blocks, without a time limit, until {@link #attempt} has succeeded. */
     public void await(DatastoreConfig member) throws IOException, InterruptedException {
-        while (!attempt(member)) {
-            LOG.debug("retrying the restore");
+        try {
+            while (!attempt(member)) {
+                LOG.debug("retrying the restore");
+            }
+        } finally {
+            StartNotice.withdraw(folder);
         }
     }
 
     /**
-     * Restores the target's backup, if it has one. After a failure, logs the reason and pauses.
+     * Restores the target's backup, if it has one. After a failure, logs the reason and pauses. Also posts the
+     * reason as a {@link StartNotice}, which the caller must withdraw.
      *
      * @param member the only member of the new cluster
      * @return whether the node may now start
@@ -154,9 +160,10 @@ public final class FounderRestore {
             return true;
         } catch (IOException | AgentException | StorageException e) {
             var unused = DirectoryStart.settle(folder);
-            LOG.warn(
-                    "this node has no data, and is waiting to restore its backup: {}",
-                    explain(ErrorTranslator.toAgentException(e)));
+            String reason = explain(ErrorTranslator.toAgentException(e));
+            StartNotice.post(
+                    folder, "it has no data, and is waiting to restore its backup: " + reason.replaceFirst("\\.$", ""));
+            LOG.warn("this node has no data, and is waiting to restore its backup: {}", reason);
             TimeUnit.SECONDS.sleep(backoffSeconds);
             backoffSeconds = Math.min(BACKOFF_SECONDS_MAX, 2 * backoffSeconds);
             return false;
@@ -166,6 +173,7 @@ public final class FounderRestore {
     private void restore(ContinuousSettings backup, DatastoreConfig member) throws IOException, InterruptedException {
         LOG.warn("this node has no data, and restores the backup in {}", backup.target());
         DurableFile.createDirectories(folder.root());
+        StartNotice.post(folder, "it has no data, and is restoring its backup");
         BootstrapChoice chosen = Objects.requireNonNull(choice);
         BackupOpener opener = new BackupOpener(
                 backup.passphraseFile(),
