@@ -15,11 +15,16 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.admin.api.TokenReply;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.client.Endpoint;
+import io.quorlite.node.internal.cluster.join.PendingJoins;
 import io.quorlite.node.internal.cluster.pki.CertificateRole;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
+import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
+import io.quorlite.node.internal.setup.NodeRepair;
+import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
@@ -33,6 +38,7 @@ import java.sql.ResultSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -208,6 +214,51 @@ class QuorliteNodeTest {
         peer.post("/v1/rejoin?removeOnly=true", null, Object.class, WAIT);
         assertThat(keys(ready(a))).isOne();
         assertThat(directory.root().resolve("rejoin")).doesNotExist();
+    }
+
+    @Test
+    @Full
+    void interruptedRejoinFinishesWhetherOrNotTheLeaderHasRolledItBack() throws Exception {
+        QuorliteNode.Builder a = node("a").init();
+        QuorliteNode current = ready(a);
+        String token = current.createJoinToken(WAIT, 2);
+        QuorliteNode second = ready(node("b").join(token));
+        ready(node("c").join(token)).store().put(PUT).join();
+        DataFolder directory = new DataFolder(folder.resolve("a"));
+        Path usedToken = new PkiDirectory(directory.pki()).usedTokenPath();
+        NodeSettings settings = NodeSettings.of(
+                Configuration.load(Map.of(), Map.of(), directory.config()), directory.root(), "", "unused");
+        PendingJoins pending = new PendingJoins(second.store().system());
+
+        for (Interruption interruption : Interruption.values()) {
+            stopVoter(current, second);
+            lose("a", "db raft");
+            new NodeRepair(directory, settings, StartIntent.EMBEDDED_INIT).beforeStart();
+            second.store().system().sync().join();
+            long admitted = pending.find("a").orElseThrow().id();
+            if (interruption != Interruption.STILL_PENDING) {
+                pending.cancel(admitted);
+                Polling.await("the rollback", () -> !pending.isJoining(admitted));
+            }
+            if (interruption == Interruption.ROLLED_BACK_WITH_STORE) {
+                Path hidden = Files.move(usedToken, folder.resolve("hidden"));
+                start(a).close();
+                Files.move(hidden, usedToken);
+            }
+
+            current = ready(a);
+
+            assertThat(keys(current)).as("%s", interruption).isOne();
+            assertThat(current.store().recentReplication().memberId() == admitted)
+                    .isEqualTo(interruption == Interruption.STILL_PENDING);
+            Polling.await("the token's deletion", () -> Files.notExists(usedToken));
+        }
+    }
+
+    private enum Interruption {
+        ROLLED_BACK,
+        ROLLED_BACK_WITH_STORE,
+        STILL_PENDING
     }
 
     /** Stops the node "a" after it has become one of three voters and has recorded its peers. */

@@ -14,7 +14,7 @@ public interface StartRepair {
     boolean replaceMember(String problem) throws IOException, InterruptedException;
 
     /** Runs after all of the node's components have started. */
-    default void started() throws IOException {}
+    default void started(Node node) throws IOException {}
 
     /** One attempt to start the node. */
     interface Starter {
@@ -27,7 +27,7 @@ public interface StartRepair {
             try {
                 beforeStart();
                 Node node = starter.start();
-                started();
+                started(node);
                 return node;
             } catch (IOException | StorageException e) {
                 if (!CorruptionAdvice.isCorruption(e)) {

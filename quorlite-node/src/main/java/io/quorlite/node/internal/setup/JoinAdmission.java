@@ -112,7 +112,7 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
         return Optional.of(new JoinAdmission(reached.get(), grant.version()));
     }
 
-    private static JoinRequest request(
+    static JoinRequest request(
             JoinToken parsed,
             String certificateRequest,
             NodeSettings node,

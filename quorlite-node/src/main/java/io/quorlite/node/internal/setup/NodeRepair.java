@@ -7,6 +7,7 @@ import io.quorlite.node.internal.cluster.pki.PkiRepair;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.CorruptionAdvice;
 import io.quorlite.node.internal.runtime.JoinTicket;
+import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.StartRepair;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -32,6 +33,9 @@ public final class NodeRepair implements StartRepair {
 
     @Override
     public void beforeStart() throws IOException, InterruptedException {
+        if (node.secured() && DirectoryStart.prepare(folder, intent) == StartAction.OPEN) {
+            rejoin.resume();
+        }
         if (DirectoryStart.prepare(folder, intent) == StartAction.OPEN
                 && node.secured()
                 && folder.hasData()
@@ -66,7 +70,8 @@ public final class NodeRepair implements StartRepair {
     }
 
     @Override
-    public void started() throws IOException {
+    public void started(Node running) throws IOException {
+        rejoin.forgetTokenOnceJoined(running);
         if (rejoined) {
             JoinTicket.delete(folder);
         }

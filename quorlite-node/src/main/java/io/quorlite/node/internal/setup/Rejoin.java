@@ -1,11 +1,13 @@
 package io.quorlite.node.internal.setup;
 
+import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.StorePresence;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.TlsContexts;
@@ -13,14 +15,21 @@ import io.quorlite.node.internal.admin.api.TokenReply;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.client.Endpoint;
 import io.quorlite.node.internal.admin.routes.JoinOperations;
+import io.quorlite.node.internal.cluster.join.JoinExchange;
+import io.quorlite.node.internal.cluster.join.JoinGrant;
+import io.quorlite.node.internal.cluster.join.PendingJoins;
+import io.quorlite.node.internal.cluster.pki.CertificateRequests;
 import io.quorlite.node.internal.cluster.pki.CertificateRole;
 import io.quorlite.node.internal.cluster.pki.Credentials;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.cluster.pki.PkiRepair;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.MalformedTokenException;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.runtime.JoinTicket;
+import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -32,9 +41,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -45,12 +57,14 @@ import org.slf4j.Logger;
 
 /** Replaces a member whose files are corrupt or lost with a new member on the same node. The old member may have forgotten votes, so its ID is never used again.
  *
- * <p>The removal revokes the node's certificate, so the node stores a join token first. The data is moved aside only after the cluster has admitted the new member. Each step can be repeated after a crash. */
+ * <p>The removal revokes the node's certificate, so the node stores a join token first. The data is moved aside only after the cluster has admitted the new member. The leader rolls back the join of a node that stays down, so the node keeps the token until the join is complete. Each step can be repeated after a crash. */
 record Rejoin(DataFolder folder, NodeSettings node) {
     private static final Logger LOG = Loggers.getLogger(Rejoin.class);
     private static final Duration CALL = Duration.ofSeconds(60);
     private static final Duration JOIN = Duration.ofMinutes(5);
     private static final Duration QUORUM_WAIT = Duration.ofSeconds(30);
+    private static final Duration PROBE = Duration.ofSeconds(10);
+    private static final long POLL_MILLIS = 200;
     private static final long PAUSE_SECONDS = 3;
 
     /** Returns whether the stored token is for another cluster than the directory's data. */
@@ -61,7 +75,10 @@ record Rejoin(DataFolder folder, NodeSettings node) {
     }
 
     private static @Nullable JoinToken storedToken(DataFolder folder) throws IOException {
-        Path file = DataFile.REJOIN_TOKEN.in(folder.root());
+        return tokenIn(DataFile.REJOIN_TOKEN.in(folder.root()));
+    }
+
+    private static @Nullable JoinToken tokenIn(Path file) throws IOException {
         try {
             return Files.exists(file) ? JoinToken.parse(Files.readString(file, StandardCharsets.ISO_8859_1)) : null;
         } catch (MalformedTokenException corrupt) {
@@ -175,6 +192,7 @@ record Rejoin(DataFolder folder, NodeSettings node) {
             } else {
                 replaceOldMember();
             }
+            DurableFile.replace(usedToken(), requireToken().text() + "\n", DurableFile.OWNER_ONLY);
             DurableFile.delete(DataFile.REJOIN_TOKEN.in(root));
         } catch (AgentException | CertificateException e) {
             throw StartRefusal.REJOIN_FAILED.in(folder, String.valueOf(e.getMessage()), e);
@@ -187,11 +205,6 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         if (usable || fetchToken()) {
             var unused = ask("?removeOnly=true", Object.class);
         }
-        Path ticket = DataFile.JOIN_TICKET.in(staging().root());
-        if (Files.exists(ticket)
-                && Files.getLastModifiedTime(ticket).toInstant().plus(JOIN).isBefore(Instant.now())) {
-            FileTrees.delete(staging().root()); // the leader rolls such a join back, which frees the token
-        }
         admit(staging()); // fails while the old member has the name
         new PkiDirectory(folder.pki()).clear();
         LOG.warn(
@@ -199,12 +212,92 @@ record Rejoin(DataFolder folder, NodeSettings node) {
                 InPlaceMove.replaceNode(folder.root(), staging().root()));
     }
 
+    /** Sends the join request even after an earlier admission, because only the leader knows whether that is still valid. */
     private void admit(DataFolder into) throws IOException, CertificateException {
+        JoinToken token = requireToken();
+        if (DataFile.JOIN_TICKET.existsIn(into.root())) {
+            new PkiDirectory(into.pki()).reopenJoin();
+        }
+        var unused = JoinAdmission.obtain(into, null, node, token, JOIN, new LoggedProgress());
+    }
+
+    private JoinToken requireToken() throws IOException {
         JoinToken token = storedToken(folder);
         if (token == null) {
             throw StartRefusal.REJOIN_FAILED.in(folder, "its stored join token is corrupt.", null);
         }
-        var unused = JoinAdmission.obtain(into, null, node, token, JOIN, new LoggedProgress());
+        return token;
+    }
+
+    private Path usedToken() {
+        return new PkiDirectory(folder.pki()).usedTokenPath();
+    }
+
+    /** Requests an admitted rejoin again if its member has never started, or if the leader has rolled it back. */
+    void resume() throws IOException {
+        JoinToken token = tokenIn(usedToken());
+        if (token == null) {
+            return;
+        }
+        Path root = folder.root();
+        try (DirectoryLock lock = DirectoryLock.take(root)) {
+            if (StorePresence.in(root) != StorePresence.NONE) {
+                MemberIdentity own = IdentityFile.find(root);
+                if (own == null || own.clusterId() != token.clusterId() || !isRolledBack(own, token)) {
+                    return;
+                }
+                // Without a ticket, a crash after the move would look like lost data.
+                new JoinTicket(LeafIdentity.hex(own.clusterId()), LeafIdentity.hex(own.memberId())).write(folder);
+                LOG.warn(
+                        "the cluster has rolled back this node's rejoin, so it joins again; its data was moved to {}",
+                        InPlaceMove.moveNodeAside(root));
+            }
+            DurableFile.replace(DataFile.REJOIN_TOKEN.in(root), token.text() + "\n", DurableFile.OWNER_ONLY);
+        }
+    }
+
+    /** Repeats the join request, and returns whether the leader has assigned another ID. In doubt the member must start, because a quorum may need it. */
+    private boolean isRolledBack(MemberIdentity own, JoinToken token) throws IOException {
+        Optional<KeyPair> keys = new PkiDirectory(folder.pki()).nodeKeys();
+        if (keys.isEmpty()) {
+            return false;
+        }
+        try {
+            String request = Base64.getEncoder().encodeToString(CertificateRequests.create(keys.get(), node.name()));
+            JoinGrant grant = new JoinExchange(token, InstantSource.system(), endpoint -> {})
+                    .send(millis -> JoinAdmission.request(token, request, node, millis, folder, JOIN), PROBE);
+            return !grant.memberId().equals(LeafIdentity.hex(own.memberId()));
+        } catch (AgentException | CertificateException e) {
+            LOG.warn("cannot confirm this node's rejoin, so it starts with its data: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    /** Deletes the used token in the background, after the leader has completed the join. */
+    void forgetTokenOnceJoined(Node running) {
+        if (Files.exists(usedToken())) {
+            DaemonThreads.named("rejoin").newThread(() -> awaitJoined(running)).start();
+        }
+    }
+
+    private void awaitJoined(Node running) {
+        Datastore store = running.store();
+        PendingJoins pending = new PendingJoins(store.system());
+        try {
+            var terminated = store.terminated();
+            while (!terminated.isDone()) {
+                if (running.isReady(PROBE.toMillis())
+                        && !pending.isJoining(store.recentReplication().memberId())) {
+                    DurableFile.delete(usedToken());
+                    return;
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("keeping {} until the next start", usedToken(), e);
+        }
     }
 
     static final class LoggedProgress implements ProgressListener {

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * kek         kek.spare   the key-encryption key for the CA's private key, twice
  * kek-*                   the key-encryption key of each CA during a rotation
  * join.key                a joining node's key, until the node is a member
+ * rejoin.token            a rejoining node's used token, until its join is complete
  * former-cluster          the old cluster's ID, from a forced recovery until the next start
  * </pre>
  *
@@ -192,6 +193,7 @@ public final class PkiDirectory {
 
     /** Deletes the certificates, private keys and key-encryption keys that a node's failed first start left behind. */
     public void clear() throws IOException {
+        DurableFile.delete(usedTokenPath());
         for (CertificateRole role : CertificateRole.ON_NODE) {
             DurableFile.delete(directory.resolve(role.label() + ".crt"));
             DurableFile.delete(directory.resolve(role.label() + ".key"));
@@ -295,6 +297,26 @@ public final class PkiDirectory {
         KeyPair keys = LeafCertificates.newKeys();
         write(JOIN_KEY, Pem.of(keys.getPrivate()), DurableFile.OWNER_ONLY);
         return keys;
+    }
+
+    /** Returns the key pair of the node's certificate, or empty if either is corrupt or missing. */
+    public Optional<KeyPair> nodeKeys() throws IOException {
+        return PkiRepair.intact(this, CertificateRole.NODE)
+                .map(own -> new KeyPair(own.chain().get(0).getPublicKey(), own.key()));
+    }
+
+    /** Deletes the certificates of an admission, and keeps its key, by which the cluster recognizes a repeated join request. */
+    public void reopenJoin() throws IOException {
+        Optional<KeyPair> keys = nodeKeys();
+        if (keys.isPresent()) {
+            write(JOIN_KEY, Pem.of(keys.get().getPrivate()), DurableFile.OWNER_ONLY);
+        }
+        clear();
+    }
+
+    /** Returns the file with the token for which a rejoin got these certificates. It exists until that join is complete. */
+    public Path usedTokenPath() {
+        return directory.resolve("rejoin.token");
     }
 
     /**
