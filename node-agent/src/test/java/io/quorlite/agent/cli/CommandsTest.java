@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.agent.cli.lifecycle.TokenText;
+import io.quorlite.agent.node.lifecycle.OldData;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
@@ -14,7 +15,7 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.setup.NodeSetup;
-import io.quorlite.node.internal.setup.OldData;
+import io.quorlite.node.internal.setup.StagingFolders;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.RealTime;
 import java.io.PrintWriter;
@@ -199,7 +200,7 @@ class CommandsTest {
     @Test
     void joinDryRunDoesNotFinishAnInterruptedReplacement() throws Exception {
         DataFolder node = new DataFolder(folder.resolve("node"));
-        DataFolder staging = OldData.stagingFolder(node);
+        DataFolder staging = StagingFolders.stagingFolder(node);
         Files.createDirectory(staging.root());
         new JoinTicket("9d00112233445566", "0000000000000002").write(staging);
         JoinToken token = JoinToken.generate(

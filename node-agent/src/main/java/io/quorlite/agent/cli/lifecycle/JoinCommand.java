@@ -5,6 +5,7 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.node.lifecycle.JoiningNode;
+import io.quorlite.agent.node.lifecycle.OldData;
 import io.quorlite.agent.support.progress.ExitHook;
 import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.support.Suggestion;
@@ -20,7 +21,7 @@ import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.JoinAdmission;
 import io.quorlite.node.internal.setup.NodeSetup;
-import io.quorlite.node.internal.setup.OldData;
+import io.quorlite.node.internal.setup.StagingFolders;
 import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -141,7 +142,7 @@ public final class JoinCommand extends AgentCommand {
         }
 
         // Existing data stays in place until the cluster has admitted this node.
-        DataFolder staging = replaces ? OldData.stagingFolder(folder) : folder;
+        DataFolder staging = replaces ? StagingFolders.stagingFolder(folder) : folder;
         NodeSetup setup = InitCommand.checkedSetup(this, staging, options, progress);
         if (dryRun) {
             progress.say("Token " + parsed.id() + " is well formed; nothing was changed.");

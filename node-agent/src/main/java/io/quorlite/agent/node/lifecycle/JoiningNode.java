@@ -10,7 +10,6 @@ import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.runtime.JoinTicket;
-import io.quorlite.node.internal.setup.OldData;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.progress.ProgressListener;

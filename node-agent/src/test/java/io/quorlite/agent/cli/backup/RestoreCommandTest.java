@@ -3,6 +3,7 @@ package io.quorlite.agent.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
+import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
@@ -11,8 +12,7 @@ import io.quorlite.internal.backup.TestEncryption;
 import io.quorlite.node.internal.data.restore.RestoreChanges;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.setup.DirectoryStart;
-import io.quorlite.node.internal.setup.OldData;
-import io.quorlite.node.internal.setup.RestoredFolder;
+import io.quorlite.node.internal.setup.StagingFolders;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -181,7 +181,7 @@ class RestoreCommandTest {
         assertThat(aside).hasParentRaw(node.root());
         assertThat(Objects.requireNonNull(aside).resolve("identity")).hasContent(identity);
         assertThat(Files.readString(disk.resolve("identity"))).isNotEqualTo(identity);
-        assertThat(OldData.stagingFolder(node).root()).hasParentRaw(node.root());
+        assertThat(StagingFolders.stagingFolder(node).root()).hasParentRaw(node.root());
 
         assertThat(run("reset", "--yes", "--data-dir", node.root().toString()))
                 .as(err.toString())

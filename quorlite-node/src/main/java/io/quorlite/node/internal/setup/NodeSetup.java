@@ -225,7 +225,7 @@ public final class NodeSetup {
         return Map.copyOf(settings);
     }
 
-    Configuration configuration() {
+    public Configuration configuration() {
         return Configuration.load(settings, Map.of(), folder.config());
     }
 
@@ -283,7 +283,7 @@ public final class NodeSetup {
         writeTo(folder);
     }
 
-    void writeTo(DataFolder target) throws IOException {
+    public void writeTo(DataFolder target) throws IOException {
         DurableFile.createDirectories(target.root());
         FileModes.set(target.root(), "rwxr-x---");
         DurableFile.replace(target.config(), ConfigFiles.write(settings));

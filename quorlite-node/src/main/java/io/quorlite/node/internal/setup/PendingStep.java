@@ -35,10 +35,11 @@ public enum PendingStep implements StartPlan {
 
     static @Nullable PendingStep in(DataFolder folder) throws IOException {
         if (Files.notExists(folder.root())) {
-            if (DataFile.JOIN_TICKET.existsIn(OldData.stagingFolder(folder).root())) {
+            if (DataFile.JOIN_TICKET.existsIn(
+                    StagingFolders.stagingFolder(folder).root())) {
                 return INSTALL_JOINED;
             }
-            DataFolder restored = OldData.stagingFolder(folder, DataFile.RESTORE_STAGING);
+            DataFolder restored = StagingFolders.stagingFolder(folder, DataFile.RESTORE_STAGING);
             return restored.isInitialised() && restored.clusterId().isPresent() ? INSTALL_RESTORED : null;
         }
         if (InPlaceMove.isInterrupted(folder.root())) {
@@ -66,10 +67,10 @@ public enum PendingStep implements StartPlan {
         Path root = folder.root();
         if (this == INSTALL_JOINED || this == INSTALL_RESTORED) {
             DataFile staging = this == INSTALL_JOINED ? DataFile.JOIN_STAGING : DataFile.RESTORE_STAGING;
-            DurableFile.rename(OldData.stagingFolder(folder, staging).root(), root);
+            DurableFile.rename(StagingFolders.stagingFolder(folder, staging).root(), root);
             return;
         }
-        try (DirectoryLock lock = OldData.lock(folder)) {
+        try (DirectoryLock lock = StagingFolders.lock(folder)) {
             if (in(folder) != this) {
                 return; // another process has finished the step
             }

@@ -16,7 +16,7 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.Sizes;
-import io.quorlite.node.internal.setup.OldData;
+import io.quorlite.node.internal.setup.StagingFolders;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -45,7 +45,7 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
 
     public SalvageRecovery(DataFolder folder, LogPosition old) throws IOException {
         this.folder = folder;
-        this.staging = OldData.innerStagingFolder(folder);
+        this.staging = StagingFolders.innerStagingFolder(folder);
         this.survivor = new SurvivorRecovery(folder, old);
         this.lock = DirectoryLock.take(folder.root());
     }
@@ -93,7 +93,7 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
     /** Leaves the node's certificates, which its next start replaces because they name the old cluster. */
     @Override
     public void apply() throws IOException {
-        OldData.copyOwnership(folder, staging);
+        StagingFolders.copyOwnership(folder, staging);
         oldData = InPlaceMove.replaceData(folder.root(), staging.root());
     }
 

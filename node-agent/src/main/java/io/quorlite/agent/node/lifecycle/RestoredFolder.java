@@ -1,4 +1,4 @@
-package io.quorlite.node.internal.setup;
+package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DataFile;
@@ -12,6 +12,12 @@ import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.setup.DirectoryStart;
+import io.quorlite.node.internal.setup.NodeSetup;
+import io.quorlite.node.internal.setup.RestoreDestination;
+import io.quorlite.node.internal.setup.StagingFolders;
+import io.quorlite.node.internal.setup.StartAction;
+import io.quorlite.node.internal.setup.StartIntent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,8 +53,9 @@ public final class RestoredFolder implements RestoreDestination {
     public static RestoredFolder of(DataFolder folder, Map<SettingKey, String> given) throws IOException {
         boolean replaces = DirectoryStart.preview(folder, StartIntent.RESTORE, 0) == StartAction.REPLACE;
 
-        DataFolder staging =
-                replaces ? OldData.stagingFolder(folder, DataFile.RESTORE_STAGING) : OldData.innerStagingFolder(folder);
+        DataFolder staging = replaces
+                ? StagingFolders.stagingFolder(folder, DataFile.RESTORE_STAGING)
+                : StagingFolders.innerStagingFolder(folder);
         if (folder.isInitialised()) {
             return new RestoredFolder(folder, staging, replaces, null);
         }
@@ -101,7 +108,7 @@ public final class RestoredFolder implements RestoreDestination {
             }
             Path aside = null;
             if (replaces) {
-                OldData.copyOwnership(folder, staging);
+                StagingFolders.copyOwnership(folder, staging);
                 aside = OldData.replace(folder, staging);
             } else {
                 Files.setPosixFilePermissions(folder.root(), Files.getPosixFilePermissions(staging.root()));

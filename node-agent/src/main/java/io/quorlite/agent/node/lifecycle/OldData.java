@@ -1,4 +1,4 @@
-package io.quorlite.node.internal.setup;
+package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DataFile;
@@ -6,14 +6,13 @@ import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
+import io.quorlite.node.internal.setup.StagingFolders;
+import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,25 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OldData {
     private OldData() {}
-
-    /**
-     * Returns the staging directory in which {@code join --reset} prepares the new node while the old node's data is
-     * still in the data directory.
-     */
-    public static DataFolder stagingFolder(DataFolder folder) throws IOException {
-        return stagingFolder(folder, DataFile.JOIN_STAGING);
-    }
-
-    /**
-     * Returns the staging directory in which a replacement for the data directory is built, on the same file system. It
-     * is a sibling whose name ends in that of {@code staging}, or a subdirectory if the data directory cannot be renamed.
-     */
-    public static DataFolder stagingFolder(DataFolder folder, DataFile staging) throws IOException {
-        String suffix = staging.fileName();
-        Path root = folder.root();
-        return new DataFolder(
-                InPlaceMove.isNeeded(root) ? root.resolve(suffix) : root.resolveSibling(root.getFileName() + suffix));
-    }
 
     /**
      * Returns whether the data directory has anything to move aside. A directory that cannot be renamed, such as a
@@ -78,7 +58,7 @@ public final class OldData {
         }
         Path aside =
                 InPlaceMove.unused(folder.root().resolveSibling(folder.root().getFileName() + ".old-"));
-        try (DirectoryLock directoryLock = lock(folder)) {
+        try (DirectoryLock directoryLock = StagingFolders.lock(folder)) {
             if (staging == null) {
                 DurableFile.rename(folder.root(), aside);
             } else {
@@ -96,40 +76,9 @@ public final class OldData {
 
     private static Path moveInPlace(DataFolder folder, @Nullable Path staging) throws IOException {
         Path aside = InPlaceMove.unused(DataFile.OLD_DATA.in(folder.root()));
-        try (DirectoryLock directoryLock = lock(folder)) {
+        try (DirectoryLock directoryLock = StagingFolders.lock(folder)) {
             InPlaceMove.run(folder.root(), aside, staging);
         }
         return aside;
-    }
-
-    static DirectoryLock lock(DataFolder folder) {
-        try {
-            return DirectoryLock.take(folder.root());
-        } catch (IOException e) {
-            throw new AgentException(ExitCode.CONFLICT, "RUNS", "Nothing was moved: " + e.getMessage() + ".", "");
-        }
-    }
-
-    /**
-     * Gives the restored files the owner and group of the old data directory, because root may be restoring a node that
-     * runs as a service account.
-     */
-    public static void copyOwnership(DataFolder folder, DataFolder staging) throws IOException {
-        PosixFileAttributes old = Files.readAttributes(folder.root(), PosixFileAttributes.class);
-        if (old.owner().equals(Files.getOwner(staging.root()))) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(staging.root())) {
-            for (Path file : files.toList()) {
-                PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-                view.setOwner(old.owner());
-                view.setGroup(old.group());
-            }
-        }
-    }
-
-    /** Returns the staging directory for files that {@link InPlaceMove} adds to the data directory. */
-    public static DataFolder innerStagingFolder(DataFolder folder) {
-        return new DataFolder(DataFile.RESTORE_STAGING.in(folder.root()));
     }
 }
