@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -150,7 +151,7 @@ final class SiteOperator {
 
     private boolean afterExit(SiteHost host, String message, @Nullable SiteHost member) throws Exception {
         if (member == null
-                && !find("recover |restore |No node found", message).isEmpty()
+                && !find("SALVAGE|recover |restore |No node found", message).isEmpty()
                 && site.hosts.stream().anyMatch(one -> one.node() != null || isStarting(one))) {
             return false; // the advice depends on whether the other nodes form a quorum
         }
@@ -163,7 +164,7 @@ final class SiteOperator {
                 && !find("join --reset|Repeat the join|remove this member", message)
                         .isEmpty()) {
             replace(host, member);
-        } else if (member == null && message.contains("recover salvage")) {
+        } else if (member == null && message.toLowerCase(Locale.ROOT).contains("salvage")) {
             salvage(host);
         } else if (member == null
                 && !find("(node-agent|quorlite) restore", message).isEmpty()) {
@@ -209,14 +210,12 @@ final class SiteOperator {
 
     private boolean followStatus(SiteHost host) throws Exception {
         Node node = host.node();
-        String warnings = node == null || ++polls % 5 != 0
-                ? ""
-                : node.cluster().warnings().toString();
-        if (site.hosts.size() == 1 && warnings.contains("recover salvage")) {
+        String status = node == null || ++polls % 5 != 0 ? "" : node.cluster().toString();
+        if (site.hosts.size() == 1 && status.contains("salvage")) {
             salvage(host);
             return true;
         }
-        for (MatchResult advice : find("To bring that data back: node-agent (restore .*? --other-cluster)", warnings)) {
+        for (MatchResult advice : find("To bring that data back: node-agent (restore .*? --other-cluster)", status)) {
             restoreRunning(host, advice.group(1), Set.of());
             return true;
         }
@@ -246,6 +245,7 @@ final class SiteOperator {
         }
     }
 
+    /** Runs the command even if a replica advises its environment variable, which one JVM cannot set per node. */
     private void salvage(SiteHost host) throws Exception {
         SiteHost.stopAll(site.hosts);
         Reply reply = host.command("recover salvage --i-accept-data-loss");
