@@ -161,8 +161,13 @@ public final class DiskSpace {
 
     /** Returns whether the Raft log can still be written after another file has grown by {@code bytes}. Polls the disk. */
     public boolean leavesSpaceForLog(long bytes) {
-        poll();
-        return status.freeBytes() - bytes >= limits.stopAllWritesBytes();
+        long free;
+        try {
+            free = volume.freeBytes(); // takes no lock, because a watchdog calls this method
+        } catch (IOException e) {
+            free = status.freeBytes();
+        }
+        return free - bytes >= limits.stopAllWritesBytes();
     }
 
     private boolean hasSpaceFor(long growth) {
