@@ -394,7 +394,7 @@ final class ClusterSummary {
                                         : "serves all data except these corrupt SQL databases: ")
                                 + String.join(", ", needingSnapshot)
                                 + (peers > 0
-                                        ? ""
+                                        ? ". If that persists, no replica may have a majority; see the node's log"
                                         : ". " + status.corruptionOrUnknown().advice()));
             }
             List<String> suspended = status.databasesOrNone().stream()
