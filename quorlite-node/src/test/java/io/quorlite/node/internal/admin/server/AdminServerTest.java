@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -231,7 +232,7 @@ final class AdminServerTest {
         server.listen(
                 port,
                 pki.identity(pki.node(1)).tls(),
-                (certificate, address) -> new AdminCaller(kind.get(), "admin", address));
+                (certificate, address) -> new AdminCaller(Objects.requireNonNull(kind.get()), "admin", address));
         SSLSocket waiting = connect(pki.context(admin));
         send(waiting, "GET /slow HTTP/1.1\r\nHost: x\r\n\r\n");
         SSLSocket idle = connect(pki.context(admin));

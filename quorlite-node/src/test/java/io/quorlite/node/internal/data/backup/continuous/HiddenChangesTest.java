@@ -67,7 +67,7 @@ class HiddenChangesTest {
 
     private void stop(String name) {
         uploads.stop(name);
-        stores.remove(name).close();
+        Objects.requireNonNull(stores.remove(name)).close();
     }
 
     private void write(Datastore store, String key) throws Exception {
@@ -90,7 +90,7 @@ class HiddenChangesTest {
 
     private String awaitWarning(Datastore store) {
         await("the warning", () -> uploads.status(store).fork() != null);
-        return uploads.status(store).fork();
+        return String.valueOf(uploads.status(store).fork());
     }
 
     private void assertRestoreRefuses(String reason) {

@@ -127,7 +127,8 @@ class UploadLoopTest {
             while (!restore.isDone()) {
                 var unused = feed.appliedIndex();
             }
-            assertThat(feed.writeSegment("", before, null, Duration.ZERO, OutputStream.nullOutputStream())
+            assertThat(Objects.requireNonNull(
+                                    feed.writeSegment("", before, null, Duration.ZERO, OutputStream.nullOutputStream()))
                             .revision())
                     .isEqualTo(restore.get());
         }
