@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -229,7 +230,8 @@ final class BusyConnections implements AutoCloseable {
                 Duration.ofMinutes(1),
                 () -> !ended.isEmpty()
                         || uses.keySet().stream()
-                                .allMatch(kind -> uses.get(kind).get() > before.get(kind)));
+                                .allMatch(kind ->
+                                        Objects.requireNonNull(uses.get(kind)).get() > before.getOrDefault(kind, 0)));
         assertThat(ended).isEmpty();
     }
 
