@@ -60,7 +60,8 @@ class LostDataTest {
             node.ok("reset", "--yes");
             Files.createFile(Files.createDirectory(node.directory()).resolve("restoring"));
             node.ok("restore", backup, "--yes", "--name", node.name(), "--advertise", node.address());
-            assertThat(node.ok("kv", "get", "key").out()).contains("value");
+            node.forgetChannel();
+            assertThat(node.stored()).containsOnlyKeys("key");
 
             node.kill();
             Files.createFile(node.directory().resolve("embedded"));
