@@ -12,6 +12,7 @@ import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.data.backup.continuous.FaultyTarget.Fault;
+import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -269,6 +270,7 @@ class BackupSimulationTest {
         try (Datastore trial = uploads.refound(temp.resolve("trial"))) {
             uploads.start("trial", trial);
             uploads.awaitUploaded(trial);
+            await("an early warning", () -> down || uploads.status(leader()).fork() != null);
             doubtful.add(pause() + 1);
             LoopbackCluster.put(trial, "junk", "1");
             uploads.awaitUploaded(trial);
@@ -283,7 +285,14 @@ class BackupSimulationTest {
 
     /** Checks that a restore refuses some points, and then keeps the cluster's data, as the warning offers. */
     private void dropOtherChanges(List<RecoveryPoint> ambiguous) throws Exception {
-        await("the warning", () -> uploads.status(leader()).fork() != null);
+        // an earlier warning's advice would not drop the changes that a trial has made since
+        await("a warning that names the other timeline's last change", () -> {
+            String warning = String.valueOf(uploads.status(leader()).fork());
+            try (BackupTarget listed = uploads.open()) {
+                return Branch.ends(Branch.allIn(listed)).entrySet().stream()
+                        .anyMatch(end -> warning.endsWith(".t" + end.getKey() + "-" + end.getValue()));
+            }
+        });
         for (RecoveryPoint point : ambiguous) {
             assertThatThrownBy(() -> uploads.restore(point)).hasMessageStartingWith("The backup has two");
         }
