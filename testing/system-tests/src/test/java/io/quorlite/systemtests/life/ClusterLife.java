@@ -53,6 +53,7 @@ final class ClusterLife implements AutoCloseable {
     final List<String> story = new ArrayList<>();
 
     private final Random random;
+    private final boolean shortRetention;
     private final Site site;
     private final SiteHost first;
     private final WriteLedger ledger;
@@ -65,6 +66,7 @@ final class ClusterLife implements AutoCloseable {
         first = site.hosts.get(0);
         ledger = new WriteLedger(site.target);
         operator = new SiteOperator(site, ledger, new Random(random.nextLong()));
+        shortRetention = random.nextInt(2) == 0;
         story.add(site.hosts.size() + (first.replica ? " replicas" : " agents"));
     }
 
@@ -107,7 +109,7 @@ final class ClusterLife implements AutoCloseable {
     private void found() throws Exception {
         site.settings.put("backup.continuous.target", site.target.toString());
         site.settings.put("backup.continuous.interval", "10s");
-        site.settings.put("backup.continuous.retention", pick(List.of("1m", "7d")));
+        site.settings.put("backup.continuous.retention", shortRetention ? "1m" : "7d");
         if (!first.replica) {
             assertThat(first.command("init" + first.identity()).exitCode()).isZero();
             assertThat(first.command("config set "
@@ -170,16 +172,23 @@ final class ClusterLife implements AutoCloseable {
                 assertThat(first.command("backup create -f " + file).exitCode()).isZero();
                 restoreEarlier(file.toString(), cutAfter);
             }
-            case RETENTION_PASSES -> {
-                for (int i = 0; i < 3; i++) {
-                    Thread.sleep(1_500);
-                    write(host, true);
-                }
-            }
+            case RETENTION_PASSES -> passRetention(host);
         }
         if (step != Step.RESTORE_TO_REVISION && step != Step.RESTORE_OF_FILE) {
             site.cutPowerAfter(cutAfter);
         }
+    }
+
+    /** Writes until pruning has deleted the timeline's oldest base backup, if the retention is short. */
+    private void passRetention(SiteHost host) throws Exception {
+        String earliest = backup().earliest();
+        assertThat(!shortRetention
+                        || eventually(Duration.ofMinutes(2), () -> {
+                            write(host, true);
+                            return !Objects.equals(earliest, backup().earliest());
+                        }))
+                .as("pruning after " + earliest)
+                .isTrue();
     }
 
     private void stop(List<SiteHost> hosts) throws Exception {

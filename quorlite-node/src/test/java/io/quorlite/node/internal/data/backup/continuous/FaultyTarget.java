@@ -25,6 +25,7 @@ final class FaultyTarget implements BackupTarget {
     private final BackupTarget real;
     private final AtomicInteger uploads = new AtomicInteger();
     private final AtomicInteger listed = new AtomicInteger();
+    private final AtomicInteger listings = new AtomicInteger();
     private volatile Fault fault = Fault.NONE;
 
     FaultyTarget(BackupTarget real) {
@@ -37,6 +38,10 @@ final class FaultyTarget implements BackupTarget {
 
     int uploads() {
         return uploads.get();
+    }
+
+    int listings() {
+        return listings.get();
     }
 
     private BackupTarget reach() throws IOException {
@@ -55,6 +60,7 @@ final class FaultyTarget implements BackupTarget {
     public List<StoredObject> list(String folder, String after, int max) throws IOException {
         List<StoredObject> objects = reach().list(folder, after, max);
         listed.addAndGet(objects.size());
+        listings.incrementAndGet();
         return objects;
     }
 

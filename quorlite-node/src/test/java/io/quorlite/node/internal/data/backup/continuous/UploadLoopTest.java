@@ -104,8 +104,12 @@ class UploadLoopTest {
     void idleClusterStopsTakingBaseBackups() throws Exception {
         startAndUpload();
         for (int day = 0; day < 6; day++) {
-            var unused = uploads.advance(Duration.ofDays(1));
-            Thread.sleep(300); // three upload intervals
+            // Each jump of the clock makes the uploader list the timeline, after the loop has started the due uploads.
+            for (int jump = 0; jump < 4; jump++) {
+                int before = uploads.target("n1").listings();
+                var unused = uploads.advance(Duration.ofHours(12));
+                await("a check of the timeline", () -> uploads.target("n1").listings() > before);
+            }
         }
 
         assertThat(uploads.chains().bases()).hasSizeLessThan(4);
