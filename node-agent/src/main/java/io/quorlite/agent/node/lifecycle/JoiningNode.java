@@ -96,6 +96,7 @@ public final class JoiningNode {
      */
     public Joined await(boolean serving, @Nullable PeerAddress contact) throws IOException, InterruptedException {
         boolean everServed = false;
+        String previousRole = "";
         while (System.nanoTime() < deadlineNanos) {
             requireAlive(contact);
             // Check readiness before reading the status. The check does a linearizable read, after which the node has
@@ -104,7 +105,15 @@ public final class JoiningNode {
             everServed |= serves;
             ClusterStatus cluster = clusterStatus();
             MemberStatus self = cluster == null ? null : self(cluster);
-            if (cluster != null && self != null && !self.role().equals("joining") && (serving ? serves : everServed)) {
+            // A snapshot's records can be ahead of the Raft configuration, so a new voter can briefly appear as a
+            // spare.
+            boolean confirmed = self != null && (self.isVoter() || self.role().equals(previousRole));
+            previousRole = self == null ? "" : self.role();
+            if (cluster != null
+                    && self != null
+                    && !self.role().equals("joining")
+                    && confirmed
+                    && (serving ? serves : everServed)) {
                 long endNanos = System.nanoTime();
                 ClusterStatus settled = settled(cluster);
                 JoinTicket.delete(folder);

@@ -248,9 +248,12 @@ public final class StatusSource implements AutoCloseable {
         Map<Long, CompletableFuture<ClusterSummary.MemberResponse>> pending = new HashMap<>();
         Set<Long> corrupt = corruptMembers();
         String leaderDomain = node.members().leaderDomain();
+        // A promotion changes the Raft configuration first, so the opposite order would show a new voter as a spare.
+        Map<Long, MemberAttributes> earlier = new HashMap<>();
+        node.members().all().forEach(member -> earlier.put(member.id(), attributes.of(member.id())));
         for (Member member : node.members().all()) {
             NodeRecord nodeRecord = nodeRecord(member.id());
-            MemberAttributes own = attributes.of(member.id());
+            MemberAttributes own = earlier.computeIfAbsent(member.id(), attributes::of);
             known.add(new ClusterSummary.KnownMember(
                     member, own, nodeRecord, corrupt.contains(member.id()), Rank.of(own, leaderDomain)));
             if (NodeRecord.hex(member.id()).equals(local.id())) {
