@@ -3,82 +3,25 @@ package io.quorlite.node.internal.admin.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.IndexMemory;
-import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
-import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.api.SqlQuotaUsage;
-import io.quorlite.node.internal.admin.status.ClusterSummary.KnownMember;
 import io.quorlite.node.internal.admin.status.ClusterSummary.MemberResponse;
 import io.quorlite.node.internal.data.backup.BackupStatus;
-import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
-import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus.Drill;
 import io.quorlite.replication.Impairment;
-import io.quorlite.replication.Member;
-import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.Role;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the members' responses are aggregated into the cluster's status. */
-class ClusterSummaryTest {
-    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
-    private static final String ENDS = NOW.plus(Duration.ofDays(365)).toString();
-
-    private final List<KnownMember> known = new ArrayList<>();
-    private final Map<Long, MemberResponse> answers = new HashMap<>();
-    private @Nullable String adminAddress = "127.0.0.1:2382";
-    private final List<NodeStatus.Progress> progress = new ArrayList<>();
-
-    private NodeStatus.@Nullable Disk disk; // this and the next fields apply to statuses created afterwards
-    private @Nullable SqlQuotaUsage sqlRoom;
-    private List<String> alarms = List.of();
-    private @Nullable List<NodeStatus.Impaired> impairments;
-    private @Nullable List<String> limits;
-    private long damaged;
-    private @Nullable IndexMemory index;
-
-    private void member(long id, boolean learner, MemberAttributes attributes) {
-        Member member = new Member(id, "n" + id, new PeerAddress("10.0.0.1" + id, 2380), learner);
-        known.add(new KnownMember(
-                member,
-                attributes,
-                new NodeRecord("n" + id, "10.0.0.1" + id + ":2382", "1.4.0"),
-                id == damaged,
-                Rank.of(attributes, "")));
-    }
-
-    private void voters(int count) {
-        for (long id = 1; id <= count; id++) {
-            member(id, false, MemberAttributes.NONE);
-        }
-    }
-
-    private NodeStatus status(long id, long leaderId, long applied, String end) {
-        return new NodeStatus(
-                new NodeStatus.Identity("c1f277aa00000000", hex(id), "n" + id, "1.4.0", 4711),
-                new NodeStatus.Raft(
-                        id == leaderId ? "leader" : "follower", leaderId != 0, leaderId == 0 ? null : hex(leaderId), 7),
-                new NodeStatus.Position(48_213, 1, 1_000, applied, 1_000),
-                new NodeStatus.Size(1_200_000_000L, 1_100_000_000L, 8_000_000_000L),
-                alarms,
-                end,
-                new NodeStatus.Addresses(List.of(), "", adminAddress),
-                id == leaderId ? progress : List.of(),
-                new NodeStatus.Resources(disk, null, sqlRoom, index, null, impairments, limits, null, null, null));
-    }
-
+class ClusterSummaryTest extends SummaryInputs {
     /** Returns the codes and texts of the warnings about three voters with these heaps, of which n3 is an arbiter. */
     private List<String> leaderWarnings(long leader, String leaderDomain, long... heapMebibytes) {
         known.clear();
@@ -127,10 +70,6 @@ class ClusterSummaryTest {
                 .asString()
                 .contains("has no ordinary member", "add-node", "[on n1] node-agent config set cluster.role=auto")
                 .doesNotContain("voter");
-    }
-
-    private static String hex(long id) {
-        return NodeRecord.hex(id);
     }
 
     private void heard(long id, @Nullable Long silentMillis) {
@@ -466,126 +405,6 @@ class ClusterSummaryTest {
         assertThat(ClusterSummary.of(local, known, answers, ending(61), BackupStatus.NONE, NOW)
                         .warnings())
                 .isEmpty();
-    }
-
-    /**
-     * A failure is reported with its cause. Without a failure, the warning appears only after two backups have been
-     * missed.
-     */
-    @Test
-    void warnsOfFailedOrOverdueBackups() {
-        voters(1);
-        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
-
-        assertThat(backupWarnings(3_600, null)).isEmpty();
-        assertThat(backupWarnings(90_000, null)).singleElement().satisfies(warning -> {
-            assertThat(warning.code()).isEqualTo("W-BACKUP-OLD");
-            assertThat(warning.text()).contains("The latest backup is 25 h old.", "node-agent backup schedule");
-        });
-        assertThat(backupWarnings(3_600, "on n2: the disk is full"))
-                .singleElement()
-                .satisfies(warning -> {
-                    assertThat(warning.code()).isEqualTo("W-BACKUP-FAILED");
-                    assertThat(warning.text()).contains("on n2: the disk is full. The latest backup is 1 h old.");
-                });
-    }
-
-    @Test
-    void warnsOfFailingLaggingOrAbandonedContinuousBackup() {
-        voters(1);
-        NodeStatus local = status(1, 1, 1_000, ENDS);
-        answers.put(1L, MemberResponse.of(local));
-        ClusterStatus cluster = ClusterSummary.of(local, known, answers, NOW);
-        long revision = cluster.revision();
-
-        assertThat(continuousWarnings(cluster, "n1", revision - 1, 14, null)).isEmpty();
-        assertThat(continuousWarnings(cluster, "n1", revision - 1, 40, null))
-                .containsExactly(
-                        "W-CONTINUOUS-BEHIND the continuous backup lags by 40 s. Check the connection from n1 to /backups");
-        assertThat(continuousWarnings(cluster, "n1", revision - 1, 40, "the disk is full"))
-                .containsExactly("W-CONTINUOUS-FAILED the continuous backup failed on n1: the disk is full.");
-        assertThat(continuousWarnings(cluster, "removed", revision, 0, null)).isEmpty();
-        assertThat(continuousWarnings(cluster, "removed", revision - 1, 0, null))
-                .singleElement()
-                .asString()
-                .startsWith("W-CONTINUOUS-BEHIND no node has taken over");
-    }
-
-    @Test
-    void warnsOfFailedOrOverdueRestoreDrill() {
-        voters(1);
-        NodeStatus local = status(1, 1, 1_000, ENDS);
-        answers.put(1L, MemberResponse.of(local));
-
-        ClusterStatus cluster = ClusterSummary.of(local, known, answers, NOW);
-        String recent = NOW.minusSeconds(7_000).toString();
-        String old = NOW.minusSeconds(7_300).toString();
-
-        assertThat(drillWarnings(cluster, old, new Drill(3_600, recent, 1, "n1", null)))
-                .isEmpty();
-        assertThat(drillWarnings(cluster, recent, new Drill(3_600, null, 0, "", null)))
-                .isEmpty();
-        assertThat(drillWarnings(cluster, old, new Drill(0, old, 1, "n1", null)))
-                .isEmpty();
-        for (String proven : Arrays.asList(old, null)) {
-            assertThat(drillWarnings(cluster, old, new Drill(3_600, proven, 1, "n1", null)))
-                    .singleElement()
-                    .asString()
-                    .startsWith("no restore drill has succeeded for two intervals");
-        }
-        assertThat(drillWarnings(cluster, old, new Drill(0, recent, 1, "n2", "a segment is missing")))
-                .singleElement()
-                .asString()
-                .startsWith("the restore drill failed on n2: a segment is missing.");
-    }
-
-    private static List<String> drillWarnings(ClusterStatus cluster, String earliest, Drill drill) {
-        ContinuousStatus backup = new ContinuousStatus(
-                "/backups", "n1", earliest, earliest, cluster.revision(), 0, null, 1, Map.of(), List.of(), drill, null);
-        return BackupWarnings.withContinuous(cluster, backup, NOW).warnings().stream()
-                .filter(warning -> warning.code().equals("W-CONTINUOUS-DRILL"))
-                .map(ClusterStatus.Warning::text)
-                .toList();
-    }
-
-    private static List<String> continuousWarnings(
-            ClusterStatus cluster, String node, long revision, long pendingSeconds, @Nullable String failure) {
-        return BackupWarnings.withContinuous(
-                        cluster,
-                        new ContinuousStatus(
-                                "/backups",
-                                node,
-                                null,
-                                null,
-                                revision,
-                                pendingSeconds,
-                                failure,
-                                1,
-                                Map.of(),
-                                List.of(),
-                                null,
-                                null),
-                        Instant.EPOCH)
-                .warnings()
-                .stream()
-                .map(warning -> warning.code() + " " + warning.text())
-                .toList();
-    }
-
-    private List<ClusterStatus.Warning> backupWarnings(long ageSeconds, @Nullable String failure) {
-        BackupStatus backup = new BackupStatus(
-                NOW.minusSeconds(ageSeconds).toString(),
-                ageSeconds,
-                "n1",
-                "/backups/1.db",
-                1L,
-                1L,
-                43_200L,
-                null,
-                false,
-                failure);
-        return ClusterSummary.of(status(1, 1, 1_000, ENDS), known, answers, ClusterSummary.Validity.ALWAYS, backup, NOW)
-                .warnings();
     }
 
     @ParameterizedTest
