@@ -26,6 +26,7 @@ import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.setup.NodeRepair;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.replication.RemovedFromClusterException;
+import io.quorlite.testing.Directories;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
@@ -38,6 +39,7 @@ import java.sql.ResultSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -86,6 +88,23 @@ class QuorliteNodeTest {
     @AfterEach
     void close() {
         started.forEach(QuorliteNode::close);
+    }
+
+    @Test
+    @Full
+    void corruptNodeAdvisesTheStepsOfAnApplication() throws Exception {
+        QuorliteNode.Builder only = node("a").init();
+        try (QuorliteNode first = ready(only)) {
+            first.store().put(PUT).join();
+        }
+        for (String store : List.of("a/db", "a/raft")) {
+            for (Path file : Directories.files(folder.resolve(store))) {
+                Files.writeString(folder.resolve(store).resolve(file), "x".repeat(8192));
+            }
+        }
+        assertThatThrownBy(() -> start(only))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("the only member", "QUORLITE_SALVAGE=a@", "quorlite recover salvage");
     }
 
     @Test

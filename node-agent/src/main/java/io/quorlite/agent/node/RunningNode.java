@@ -11,7 +11,8 @@ import io.quorlite.node.internal.admin.routes.RunningConfiguration;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.MemoryProfile;
-import io.quorlite.node.internal.runtime.CorruptionAdvice;
+import io.quorlite.node.internal.runtime.ClusterReplacedException;
+import io.quorlite.node.internal.runtime.CorruptNodeException;
 import io.quorlite.node.internal.runtime.FrontEnd;
 import io.quorlite.node.internal.runtime.Hosting;
 import io.quorlite.node.internal.runtime.Node;
@@ -115,15 +116,18 @@ public final class RunningNode {
         AgentLogging.startQueueing();
         Hosting hosting = new AgentHosting(settings, frontEnd == null);
         try {
-            Node node = repair.start(folder, () -> Node.start(settings, configuration, reloader, frontEnd, hosting));
+            Node node = repair.start(() -> Node.start(settings, configuration, reloader, frontEnd, hosting));
             RunningNode running = new RunningNode(settings, node, out, frontEnd);
             HeapSizer.start(settings.electionTimeout());
             SighupHandler.on(() -> reload(running.node.configuration()));
             return running.run(() -> {
                 Configuration current = reloader.get();
-                return repair.start(
-                        folder, () -> Node.start(settingsOf.apply(current), current, reloader, frontEnd, hosting));
+                return repair.start(() -> Node.start(settingsOf.apply(current), current, reloader, frontEnd, hosting));
             });
+        } catch (CorruptNodeException e) {
+            throw StopAdvice.corruption(folder, e);
+        } catch (ClusterReplacedException e) {
+            throw StopAdvice.replaced(folder, e);
         } finally {
             LogQueue.flush(); // the caller may print an error, which must be the last line
         }
@@ -164,7 +168,7 @@ public final class RunningNode {
             if (result == ExitCode.CORRUPTION) {
                 LOG.error(
                         "the node's data is corrupt. {}",
-                        CorruptionAdvice.of(new DataFolder(settings.dataDirectory())));
+                        StopAdvice.afterCorruption(new DataFolder(settings.dataDirectory())));
             }
             return result;
         } finally {
@@ -188,6 +192,10 @@ public final class RunningNode {
             // The store has stopped itself and rejects all requests, so the process only has to exit.
             if (e.getCause() instanceof RemovedFromClusterException removed) {
                 LOG.error("node {} is stopping: {}", settings.name(), removed.getMessage());
+            } else if (e.getCause() instanceof ClusterReplacedException replaced) {
+                AgentException error = StopAdvice.replaced(new DataFolder(settings.dataDirectory()), replaced);
+                LOG.error("node {} is stopping: {}", settings.name(), error.getMessage());
+                return error.exitCode();
             } else if (e.getCause() instanceof AgentException error) {
                 LOG.error("node {} is stopping: {}", settings.name(), error.getMessage());
             } else if (e.getCause() instanceof DiskFullException) {

@@ -9,6 +9,7 @@ import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.cluster.recover.LogEnd;
 import io.quorlite.agent.cluster.recover.ReplicaComparison;
 import io.quorlite.agent.cluster.recover.StoppedReplica;
+import io.quorlite.agent.node.StopAdvice;
 import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.storage.directory.DirectoryInUseException;
@@ -21,7 +22,6 @@ import io.quorlite.node.internal.data.restore.SurvivorRecovery;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.TextFile;
-import io.quorlite.node.internal.runtime.CorruptionAdvice;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -198,7 +198,7 @@ public final class RecoverCommand extends GroupCommand {
             try {
                 report = RecoverySequence.run(survivor, () -> accepted);
             } catch (CorruptDatabaseException e) {
-                throw CorruptionAdvice.explain(folder, e);
+                throw StopAdvice.corruption(folder, e);
             }
             String clusterId = survivor.clusterId();
             progress.done("new cluster", clusterId + " (was " + own.clusterId() + ")");

@@ -15,8 +15,8 @@ import io.quorlite.node.internal.data.restore.StoppedRestore;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SalvageRequest;
-import io.quorlite.node.internal.runtime.CorruptionAdvice;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
+import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.DirectorySurvey;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -64,7 +64,7 @@ final class SalvageCommand extends AgentCommand {
                     "Stop it through its launcher first. In a container, " + request.instructions() + ".");
         }
         StoppedReplica replica = StoppedReplica.remainsIn(folder);
-        List<Member> others = CorruptionAdvice.others(folder);
+        List<Member> others = Peers.ofStoppedNode(folder);
         boolean starts = !dryRun && directory.configured() && directory.launcher() == NodeLauncher.AGENT;
         if (!dryRun) {
             StoppedRestore.requireStopped(others, "");

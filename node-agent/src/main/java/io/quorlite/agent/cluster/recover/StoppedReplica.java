@@ -1,5 +1,6 @@
 package io.quorlite.agent.cluster.recover;
 
+import io.quorlite.agent.node.StopAdvice;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.salvage.Salvage;
@@ -9,11 +10,11 @@ import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
-import io.quorlite.node.internal.runtime.CorruptionAdvice;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.Member;
@@ -37,8 +38,8 @@ public record StoppedReplica(DataFolder folder, LogPosition position) {
         try {
             return new StoppedReplica(folder, QuorumLoss.inspect(folder.root()));
         } catch (IOException | StorageException e) {
-            if (CorruptionAdvice.isCorruption(e)) {
-                throw CorruptionAdvice.explain(folder, e);
+            if (ErrorTranslator.isCorruption(e)) {
+                throw StopAdvice.corruption(folder, e);
             }
             throw e;
         }

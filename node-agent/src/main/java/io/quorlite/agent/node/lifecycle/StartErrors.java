@@ -1,5 +1,6 @@
 package io.quorlite.agent.node.lifecycle;
 
+import io.quorlite.agent.node.StopAdvice;
 import io.quorlite.internal.storage.directory.StorePresence;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
@@ -8,7 +9,6 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
-import io.quorlite.node.internal.runtime.CorruptionAdvice;
 import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
@@ -92,7 +92,7 @@ public final class StartErrors {
                         text,
                         "Start them, and then this node. "
                                 + (StorePresence.in(folder.root()) == StorePresence.PRESENT
-                                        ? CorruptionAdvice.of(folder)
+                                        ? StopAdvice.afterCorruption(folder)
                                         : "If they cannot regain a quorum: "
                                                 + Suggestion.on("an intact member", "recover force-single") + ".\n"
                                                 + restoreOrReset(folder)));

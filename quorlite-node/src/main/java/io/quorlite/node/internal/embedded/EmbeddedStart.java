@@ -14,6 +14,7 @@ import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.runtime.CorruptNodeException;
 import io.quorlite.node.internal.runtime.Hosting;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.Node;
@@ -130,14 +131,13 @@ public record EmbeddedStart(
             default -> {} // the repair runs a rejoin
         }
         // A restore may have added settings, so they are loaded again.
-        Node node = repair.start(
-                folder,
-                () -> Node.start(
-                        NodeSettings.of(loader.get(), folder.root(), "", clusterToken),
-                        loader.get(),
-                        loader,
-                        null,
-                        this));
+        Node node;
+        try {
+            node = repair.start(() -> Node.start(
+                    NodeSettings.of(loader.get(), folder.root(), "", clusterToken), loader.get(), loader, null, this));
+        } catch (CorruptNodeException e) {
+            throw EmbeddedAdvice.explain(folder, e);
+        }
         try {
             if (peers != null) {
                 peers.keep(node, firstStart);

@@ -1,6 +1,8 @@
 package io.quorlite.node.internal.runtime;
 
 import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.LogPosition;
+import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Loggers;
@@ -104,6 +106,21 @@ public record Peers(String clusterId, List<Peer> others) {
         } catch (IOException | RuntimeException e) {
             return List.of();
         }
+    }
+
+    /** Returns the other members, from whichever of a stopped node's files are readable. */
+    public static List<Member> ofStoppedNode(DataFolder folder) {
+        try {
+            LogPosition own = new Salvage(folder.root()).position();
+            if (own.lastIndex() > 0 || own.members().size() > 1) {
+                return own.members().stream()
+                        .filter(member -> member.id() != own.memberId())
+                        .toList();
+            }
+        } catch (IOException e) {
+            Loggers.getLogger(Peers.class).debug("cannot read the members", e);
+        }
+        return lastKnown(folder);
     }
 
     /** Changes the cached addresses of a stopped node's peers, by member ID. The admin ports stay the same. */

@@ -9,8 +9,6 @@ import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.SplitBrainCheck.Successor;
-import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.replication.MemberProgress;
 import java.io.IOException;
@@ -75,7 +73,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
      * Checks that the node's cluster has not been replaced. Call before opening the datastore.
      *
      * @param self this node's identity, from its certificate
-     * @throws AgentException if the cluster was replaced by {@code recover force-single}
+     * @throws ClusterReplacedException if the cluster was replaced by {@code recover force-single}
      */
     static void requireCurrent(DataFolder folder, LeafIdentity self, SplitBrainCheck splitBrainCheck)
             throws IOException, InterruptedException {
@@ -95,28 +93,14 @@ final class ReplacedClusterGuard implements AutoCloseable {
         }
     }
 
-    private static AgentException markReplaced(DataFolder folder, Marker ended) throws IOException {
+    private static ClusterReplacedException markReplaced(DataFolder folder, Marker ended) throws IOException {
         DurableFile.replace(folder.root().resolve(MARKER), Json.write(ended) + "\n");
         return replacedError(folder, ended);
     }
 
-    /**
-     * Builds the error with which a node of a replaced cluster stops. Its text is a single line, because the command
-     * that started the node shows only the last line of the node's log.
-     */
-    private static AgentException replacedError(DataFolder folder, Marker ended) {
-        Successor successor = ended.successor();
-        return new AgentException(
-                ExitCode.CONFLICT,
-                "CLUSTER_OVER",
-                "Cluster " + ended.clusterId() + " was replaced: 'recover force-single' turned " + successor.name()
-                        + " (" + successor.address() + ") into the new cluster " + successor.clusterId()
-                        + ". This node will not run with the old cluster's data, which is left unchanged. To join"
-                        + " the new cluster, get a token: " + Suggestion.on(successor.name(), "add-node")
-                        + "; then run on this host: node-agent join --reset <token>" + Suggestion.dataDir(folder.root())
-                        + ". To keep the old cluster instead, stop " + successor.name() + " permanently and delete "
-                        + folder.root().resolve(MARKER),
-                "");
+    private static ClusterReplacedException replacedError(DataFolder folder, Marker ended) {
+        return new ClusterReplacedException(
+                ended.clusterId(), ended.successor(), folder.root().resolve(MARKER));
     }
 
     /**
@@ -131,7 +115,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
     }
 
     /**
-     * Returns a future that fails with an {@link AgentException} if the cluster has been replaced and the node must
+     * Returns a future that fails with a {@link ClusterReplacedException} if the cluster has been replaced and the node must
      * stop. Otherwise it never completes.
      */
     CompletableFuture<Void> replaced() {

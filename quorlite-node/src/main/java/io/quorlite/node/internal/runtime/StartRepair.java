@@ -1,7 +1,6 @@
 package io.quorlite.node.internal.runtime;
 
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 
@@ -22,7 +21,7 @@ public interface StartRepair {
     }
 
     /** Starts the node. If its files are corrupt, starts it once more as a new member of its cluster. */
-    default Node start(DataFolder folder, Starter starter) throws IOException, InterruptedException {
+    default Node start(Starter starter) throws IOException, InterruptedException {
         for (boolean first = true; ; first = false) {
             try {
                 beforeStart();
@@ -30,11 +29,11 @@ public interface StartRepair {
                 started(node);
                 return node;
             } catch (IOException | StorageException e) {
-                if (!CorruptionAdvice.isCorruption(e)) {
+                if (!ErrorTranslator.isCorruption(e)) {
                     throw e;
                 }
                 if (!first || !replaceMember(ErrorTranslator.describe(e))) {
-                    throw CorruptionAdvice.explain(folder, e);
+                    throw new CorruptNodeException(ErrorTranslator.describe(e));
                 }
             }
         }

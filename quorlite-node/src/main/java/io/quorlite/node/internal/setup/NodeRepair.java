@@ -5,13 +5,12 @@ import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.cluster.pki.PkiRepair;
 import io.quorlite.node.internal.host.config.DataFolder;
-import io.quorlite.node.internal.runtime.CorruptionAdvice;
+import io.quorlite.node.internal.runtime.CorruptNodeException;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.runtime.NodeSettings;
+import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.runtime.StartRepair;
-import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
@@ -57,16 +56,16 @@ public final class NodeRepair implements StartRepair {
             return;
         }
         String problem = "the node's certificate or key in " + folder.pki() + " is corrupt or missing";
-        if (CorruptionAdvice.others(folder).isEmpty()) {
+        if (Peers.ofStoppedNode(folder).isEmpty()) {
             PkiRepair.setNodeAside(pki);
         } else if (!rejoin.request(problem)) {
-            throw new AgentException(ExitCode.CORRUPTION, problem + ". " + CorruptionAdvice.of(folder));
+            throw new CorruptNodeException(problem);
         }
     }
 
     @Override
     public boolean replaceMember(String problem) throws IOException, InterruptedException {
-        return node.secured() && !CorruptionAdvice.others(folder).isEmpty() && rejoin.request(problem);
+        return node.secured() && !Peers.ofStoppedNode(folder).isEmpty() && rejoin.request(problem);
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SalvageRequest;
 import io.quorlite.node.internal.host.config.StartNotice;
-import io.quorlite.node.internal.runtime.CorruptionAdvice;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -52,7 +51,7 @@ public final class StartupSalvage {
                     value);
             return;
         }
-        List<Member> others = CorruptionAdvice.others(folder);
+        List<Member> others = Peers.ofStoppedNode(folder);
         LOG.warn("salvaging this node's data, as {} requests", SalvageRequest.VARIABLE);
         StartNotice.post(folder, "it is salvaging its data");
         LogPosition position = new Salvage(folder.root()).position();

@@ -53,6 +53,11 @@ public final class ErrorTranslator {
         return ExitCode.INTERNAL_ERROR;
     }
 
+    /** Returns whether the datastore has reported corrupt files. */
+    public static boolean isCorruption(Throwable failure) {
+        return !(failure instanceof AgentException) && exitCode(failure) == ExitCode.CORRUPTION;
+    }
+
     public static String describe(Throwable failure) {
         StringBuilder text = new StringBuilder();
         String last = "";
