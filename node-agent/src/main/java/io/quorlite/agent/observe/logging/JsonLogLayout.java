@@ -51,8 +51,8 @@ public final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("level", event.getLevel().toString());
         fields.put("logger", event.getLoggerName());
-        fields.put(
-                "message", LogText.shortened(String.valueOf(event.getFormattedMessage()), LogText.MESSAGE_LENGTH_MAX));
+        String message = LogText.shortened(String.valueOf(event.getFormattedMessage()), LogText.MESSAGE_LENGTH_MAX);
+        fields.put("message", message);
         fields.putAll(origin);
         addNamedArguments(event, fields);
         if (event.getKeyValuePairs() != null) {
@@ -63,8 +63,11 @@ public final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
         if (event.getThrowableProxy() != null) {
             fields.put("stack", LogText.shortened(stack.convert(event), LogText.STACK_LENGTH_MAX));
         }
-        StringBuilder object =
-                new StringBuilder(BEGIN).append(LogText.quoted(TextLogLayout.TIME.format(event.getInstant())));
+        String time = TextLogLayout.TIME.format(event.getInstant());
+        // log pipelines for etcd expect these two names
+        fields.put("ts", time);
+        fields.put("msg", message);
+        StringBuilder object = new StringBuilder(BEGIN).append(LogText.quoted(time));
         fields.forEach((name, value) ->
                 object.append(',').append(LogText.quoted(name)).append(':').append(value(value)));
         return object.append("}\n").toString();

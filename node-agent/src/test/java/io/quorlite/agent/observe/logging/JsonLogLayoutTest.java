@@ -50,6 +50,8 @@ final class JsonLogLayoutTest {
                 new KeyValuePair("term", 7L),
                 new KeyValuePair("votes", true)));
 
+        assertThat(line.remove("ts")).isEqualTo(line.get("time"));
+        assertThat(line.remove("msg")).isEqualTo(line.get("message"));
         assertThat(line.remove("time").getAsString()).matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z");
         assertThat(line)
                 .hasToString(
@@ -64,7 +66,7 @@ final class JsonLogLayoutTest {
         assertThat(line.get("message").getAsString()).isEqualTo("a={} became leader term=7 by=level={}");
         assertThat(line.get("term").getAsLong()).isEqualTo(7);
         assertThat(line.get("by").getAsString()).isEqualTo("level={}");
-        assertThat(line.keySet()).containsExactly("time", "level", "logger", "message", "term", "by");
+        assertThat(line.keySet()).containsExactly("time", "level", "logger", "message", "term", "by", "ts", "msg");
     }
 
     @Test
