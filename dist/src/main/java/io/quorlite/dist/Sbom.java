@@ -49,6 +49,7 @@ final class Sbom {
         Sbom sbom = new Sbom(bill.getAsJsonArray("components"), Path.of(args[1], "lib"));
         sbom.compareWithFiles();
         sbom.removeRegistries();
+        sbom.correctLicenses();
         sbom.addContents(Files.readString(Path.of(args[2])));
         sbom.addRuntime(Path.of(args[1], "runtime/release"), args[4].isEmpty());
         Gson gson = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
@@ -108,6 +109,13 @@ final class Sbom {
         }
     }
 
+    /** Corrects JLine's license. Its POM says "The BSD License", which the Maven plugin takes for the four-clause one. */
+    private void correctLicenses() {
+        for (String name : List.of("jline-reader", "jline-terminal")) {
+            named(name).add("licenses", library(name, "", "BSD-3-Clause").get("licenses"));
+        }
+    }
+
     /** Adds the components that are shaded into or bundled with other JARs, which scanners would otherwise miss. */
     private void addContents(String enginePom) throws IOException {
         within("quorlite-raft-engine", "com.alipay.sofa", "jraft-core", property(enginePom, "jraft"), "Apache-2.0");
@@ -121,6 +129,12 @@ final class Sbom {
         for (String part : List.of("buffer", "codec-http", "codec-http2", "common", "handler", "transport")) {
             within("grpc-netty-shaded", "io.netty", "netty-" + part, netty, "Apache-2.0");
         }
+        for (String name : List.of("netty-tcnative", "BoringSSL")) {
+            JsonObject tls = library(name, "", "Apache-2.0");
+            tls.remove("version"); // gRPC's JAR does not state these versions
+            add(named("grpc-netty-shaded"), tls);
+        }
+
         JsonObject sqlite = named("sqlite-jdbc");
         String version = text(sqlite, "version").replaceFirst("^(\\d+\\.\\d+\\.\\d+).*", "$1");
         JsonObject engine = library("SQLite", version, "blessing");

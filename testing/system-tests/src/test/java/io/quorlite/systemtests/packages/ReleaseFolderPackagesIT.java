@@ -68,6 +68,7 @@ class ReleaseFolderPackagesIT {
             release.shell("tar -xf quorlite-*-" + cpu + ".tar.gz --strip-components=1 --wildcards"
                     + " '*/sbom.cdx.json' '*/runtime/release'");
             Path bill = release.file("-linux-" + cpu + ".cdx.json");
+            assertThat(Files.readString(bill)).contains("BoringSSL").doesNotContain("BSD-4-Clause");
             assertThat(bill).hasSameBinaryContentAs(downloads.resolve("sbom.cdx.json"));
             JsonObject runtime = JsonParser.parseString(Files.readString(bill))
                     .getAsJsonObject()
