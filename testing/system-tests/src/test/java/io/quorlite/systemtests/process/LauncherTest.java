@@ -65,6 +65,27 @@ class LauncherTest {
                 .contains("Start it with: node-agent start --data-dir " + directory + ";");
     }
 
+    @Test
+    @Full
+    void warnsIfAPullHasChangedTheSources() throws Exception {
+        String script =
+                "cd \"$1\" && mkdir -p .git/logs node-agent/bin datastore-core/src/main && cp \"$2\" node-agent/bin"
+                        + " && ln -s \"${2%/bin/*}/target\" node-agent/target && touch .git/logs/HEAD && node-agent/bin/node-agent --version"
+                        + " && echo pulled >&2 && touch datastore-core/src/main/New.java && node-agent/bin/node-agent --version";
+        CommandResult command = RunningCommand.start(
+                        Path.of("/bin/sh"),
+                        folder,
+                        Map.of(),
+                        "-c",
+                        script,
+                        "sh",
+                        folder.toString(),
+                        Launcher.path().toString())
+                .await(60);
+        assertThat(command.exitCode()).as(command.all()).isZero();
+        assertThat(command.err()).containsOnlyOnce("are newer").containsSubsequence("pulled", "the sources are newer");
+    }
+
     private CommandResult quorlite(String... arguments) throws Exception {
         return RunningCommand.start(Launcher.path().resolveSibling("quorlite"), folder, Map.of(), arguments)
                 .await(60);
