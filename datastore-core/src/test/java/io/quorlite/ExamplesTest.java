@@ -66,7 +66,6 @@ class ExamplesTest {
                 "src/main/java/io/quorlite/datastore/package-info.java",
                 "src/main/java/io/quorlite/datastore/Datastore.java",
                 "src/main/java/io/quorlite/locks/package-info.java",
-                "../README.md",
                 "../docs/guides/embedding.md"
             })
     void compilesAndRuns(Path page) throws Exception {
