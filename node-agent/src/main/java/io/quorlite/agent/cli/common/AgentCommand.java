@@ -9,6 +9,7 @@ import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -27,6 +28,9 @@ public abstract class AgentCommand implements Callable<Integer> {
 
     @Mixin
     final HelpOptions help = new HelpOptions();
+
+    /** The default data directory. It is chosen once, because the choice depends on whether a node runs. */
+    private @Nullable DataFolder defaultFolder;
 
     @Override
     public final Integer call() throws Exception {
@@ -106,7 +110,11 @@ public abstract class AgentCommand implements Callable<Integer> {
         if (global.dataDirectory != null) {
             return new DataFolder(global.dataDirectory);
         }
-        return createsNode() ? DataFolder.byDefault(System.getenv()) : DataFolder.ofExistingNode(System.getenv());
+        if (defaultFolder == null) {
+            defaultFolder =
+                    createsNode() ? DataFolder.byDefault(System.getenv()) : DataFolder.ofExistingNode(System.getenv());
+        }
+        return defaultFolder;
     }
 
     /**

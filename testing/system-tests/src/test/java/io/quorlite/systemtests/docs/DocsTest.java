@@ -4,13 +4,16 @@ import static io.quorlite.testing.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.systemtests.fixture.PrivateShell;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +71,18 @@ class DocsTest {
         // A new or renamed section must not go untested.
         assertThat(Example.of(BACKUP)).hasSize(backups);
         assertThat(Example.of(RESTORE)).hasSize(restores + REBUILD_COMMANDS);
+    }
+
+    @Test
+    void stopNamesTheDirectoryOfTheReadmesNode() throws Exception {
+        assumeTrue(PrivateShell.isAllowed(), "no network of its own (unshare, ip) for this user");
+        assumeTrue(!DataFolder.byDefault(Map.of()).hasData(), "the command would stop this host's own node");
+        try (PrivateShell shell =
+                new PrivateShell(folder, List.of(Launcher.path().getParent()))) {
+            int run = shell.begin("node-agent run");
+            Polling.await("the node", () -> shell.printed(run).toString().contains("is ready"));
+            assertThat(shell.run("node-agent stop").printed()).anyMatch(line -> line.contains("/data is stopped"));
+        }
     }
 
     @Test
