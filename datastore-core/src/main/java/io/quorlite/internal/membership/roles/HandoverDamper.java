@@ -36,12 +36,16 @@ public final class HandoverDamper {
      */
     private static final int MEMORY_FACTOR = 3;
 
+    /** The least time between this member's first two transfers for an apply backlog. */
+    static final long BACKLOG_MILLIS = 60_000;
+
     private static final int DOUBLINGS_MAX = 10;
 
     private record Transfers(int count, long lastMillis) {}
 
     private final TreeMap<Long, Long> fitSinceMillis = new TreeMap<>();
     private final TreeMap<Long, Transfers> transfers = new TreeMap<>();
+    private Transfers forBacklog = new Transfers(0, 0);
     private long domainVersion;
     private long term;
     private long overriddenTerm = -1; // the last term in which the leader's failure domain was set
@@ -108,5 +112,19 @@ public final class HandoverDamper {
         Transfers earlier = transfers.get(memberId);
         transfers.put(memberId, new Transfers(earlier == null ? 1 : earlier.count() + 1, nowMillis));
         fitSinceMillis.remove(memberId);
+    }
+
+    /**
+     * Returns whether this member may give up leadership for an apply backlog now, and if so, records the transfer. A
+     * backlog that follows the leadership comes from the load, so the time between such transfers doubles.
+     */
+    public boolean tryTransferForBacklog(long nowMillis) {
+        long sinceMillis = nowMillis - forBacklog.lastMillis();
+        int count = sinceMillis > MEMORY_FACTOR * SETTLE_MILLIS_MAX ? 0 : Math.min(forBacklog.count(), DOUBLINGS_MAX);
+        if (count > 0 && sinceMillis < Math.min(SETTLE_MILLIS_MAX, BACKLOG_MILLIS << (count - 1))) {
+            return false;
+        }
+        forBacklog = new Transfers(count + 1, nowMillis);
+        return true;
     }
 }

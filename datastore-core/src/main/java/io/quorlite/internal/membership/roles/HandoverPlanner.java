@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides whether a leader gives up its leadership, and to which voter. No other class decides that. Pure. */
 public final class HandoverPlanner {
-    /** The age of a leader's stall from which even slow voters are the better choice. */
+    /** The age of a leader's disk stall from which even slow voters are the better choice. */
     static final long LONG_STALL_MILLIS = 5_000;
+
+    /** The same age for an apply stall: twice a slow voter's largest backlog, so that equal members do not take turns. */
+    static final long LONG_APPLY_STALL_MILLIS = 10_000;
 
     private HandoverPlanner() {}
 
@@ -110,8 +113,11 @@ public final class HandoverPlanner {
 
     /** Accepts the faster voters, if they can elect a leader. A leader whose disk works still votes and appends. */
     private static Predicate<Report> afterStall(Leader leader, List<List<Long>> configurations, List<Report> reports) {
-        Responsiveness least = leader.stalledMillis() < LONG_STALL_MILLIS ? Responsiveness.PROMPT : Responsiveness.SLOW;
-        boolean electable = hasQuorum(least, leader, configurations, reports);
+        boolean disk = leader.cause() == Cause.DISK_STALLED;
+        boolean isLong = leader.stalledMillis() >= (disk ? LONG_STALL_MILLIS : LONG_APPLY_STALL_MILLIS);
+        Responsiveness slowest = disk ? Responsiveness.BACKLOGGED : Responsiveness.SLOW;
+        Responsiveness least = isLong ? slowest : Responsiveness.PROMPT;
+        boolean electable = hasQuorum(isLong ? Responsiveness.BACKLOGGED : least, leader, configurations, reports);
         return each -> electable && each.responsiveness().isAtLeast(least);
     }
 
@@ -119,7 +125,7 @@ public final class HandoverPlanner {
     private static Predicate<Report> fitter(Leader leader) {
         Fitness own = leader.self().fitness();
         boolean rotates = own.needsSnapshot() && leader.mayRotate();
-        return each -> each.responsiveness().isAtLeast(Responsiveness.SLOW)
+        return each -> each.responsiveness().isAtLeast(Responsiveness.BACKLOGGED)
                 && (own.needsSnapshot()
                         || each.responsiveness().isAtLeast(leader.self().responsiveness()))
                 && (each.fitness().isAbove(own) || (rotates && each.fitness() == own));
@@ -153,7 +159,7 @@ public final class HandoverPlanner {
      */
     private static Comparator<Report> order(Leader leader) {
         Comparator<Report> merit = Comparator.comparing(
-                        (Report each) -> each.responsiveness().isAtLeast(Responsiveness.SLOW))
+                        (Report each) -> each.responsiveness().isAtLeast(Responsiveness.BACKLOGGED))
                 .thenComparing(Report::fitness);
         if (leader.cause() == Cause.DISK_STALLED) {
             // The leader may be unable to read its log, and then only the most up-to-date voter is sure to win.

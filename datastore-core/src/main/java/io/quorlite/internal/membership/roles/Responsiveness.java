@@ -1,13 +1,14 @@
 package io.quorlite.internal.membership.roles;
 
 /**
- * How quickly a member's disk and apply thread have recently finished their work, from worst to best. The ordinals are
- * sent to other members.
+ * How quickly a member's disk and apply thread have recently finished their work, from worst to best.
  */
 public enum Responsiveness {
     /** The member did not respond to the leader's query. */
     UNKNOWN,
     STALLED,
+    /** The member applies entries, but its backlog is so old that it would count as stalled on a leader. */
+    BACKLOGGED,
     SLOW,
     PROMPT;
 

@@ -180,6 +180,9 @@ public final class LeadershipLoop {
                                 : each)
                         .toList();
         successor(leader, reports).ifPresent(target -> {
+            if (cause == Cause.APPLY_STALLED && !stalls.isApplyPaused() && !damper.tryTransferForBacklog(now)) {
+                return;
+            }
             if (cause == Cause.OUTRANKED) {
                 damper.transferring(target, now);
             } else if (cause == Cause.UNFIT) {

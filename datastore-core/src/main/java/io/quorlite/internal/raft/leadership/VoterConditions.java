@@ -15,15 +15,19 @@ import java.util.function.Supplier;
 
 /**
  * The exchange in which a leader queries the other voters. Release 0.4 sends and reads only the first line of the
- * response. Thread-safe.
+ * response, and release 0.5 lacks the last field. Thread-safe.
  *
  * <pre>
  * CONDITION  empty -> prompt (1) | last log index (8) | rank (1) | fit (1) | yielded (1)
- *                     | responsiveness (1) | fitness (1)
+ *                     | responsiveness (1) | fitness (1) | backlogged (1)
  * </pre>
  */
 record VoterConditions(PeerTransport transport, Membership membership) {
-    private static final int REPORT_BYTES = 6 + Long.BYTES;
+    private static final int REPORT_BYTES = 7 + Long.BYTES;
+
+    /** The levels by their codes. A backlogged member sends "slow", because release 0.5 knows only these. */
+    private static final List<Responsiveness> LEVELS =
+            List.of(Responsiveness.UNKNOWN, Responsiveness.STALLED, Responsiveness.SLOW, Responsiveness.PROMPT);
 
     /** Starts responding to other leaders' queries. {@code own} is called on a network thread, so it must not block. */
     void serve(Supplier<Report> own) {
@@ -46,14 +50,16 @@ record VoterConditions(PeerTransport transport, Membership membership) {
     }
 
     static byte[] encode(Report report) {
+        boolean backlogged = report.responsiveness() == Responsiveness.BACKLOGGED;
         return ByteBuffer.allocate(REPORT_BYTES)
                 .put((byte) (report.responsiveness() == Responsiveness.PROMPT ? 1 : 0))
                 .putLong(report.lastIndex())
                 .put((byte) report.rank().ordinal())
                 .put((byte) (report.fitness() == Fitness.FIT ? 1 : 0))
                 .put((byte) (report.yielded() ? 1 : 0))
-                .put((byte) report.responsiveness().ordinal())
+                .put((byte) LEVELS.indexOf(backlogged ? Responsiveness.SLOW : report.responsiveness()))
                 .put((byte) report.fitness().ordinal())
+                .put((byte) (backlogged ? 1 : 0))
                 .array();
     }
 
@@ -64,8 +70,11 @@ record VoterConditions(PeerTransport transport, Membership membership) {
         Fitness fitness = in.get() == 1 ? Fitness.FIT : Fitness.RELUCTANT;
         boolean yielded = in.get() == 1;
         if (in.hasRemaining()) {
-            responsiveness = Responsiveness.values()[in.get()];
+            responsiveness = LEVELS.get(in.get());
             fitness = Fitness.values()[in.get()];
+        }
+        if (in.hasRemaining() && in.get() == 1) {
+            responsiveness = Responsiveness.BACKLOGGED;
         }
         return new Report(memberId, responsiveness, lastIndex, rank, fitness, yielded);
     }

@@ -52,6 +52,8 @@ final class StallDetector {
     private final StallClock lockClock = new StallClock();
     private long sinceSlowMillis = REMEMBERED_MILLIS;
     private long sinceStalledMillis = REMEMBERED_MILLIS;
+    private long sinceBackloggedMillis = REMEMBERED_MILLIS;
+    private boolean applyPaused;
     private boolean diskStalled;
 
     StallDetector(Path directory) {
@@ -108,11 +110,13 @@ final class StallDetector {
         return oldestMillis;
     }
 
-    /** Returns the age of the oldest unapplied entry. A follower that is catching up is slow, but not stalled. */
+    /** Returns the age of the oldest unapplied entry. A follower that is catching up is backlogged, but not stalled. */
     private long observeApply(ApplySample apply, long step, boolean leads, List<Impairment> found) {
         long pausedMillis = applyClock.observe(step);
         long oldestMillis = Math.max(
                 pausedMillis, unapplied.observe(apply.loading() ? 0 : apply.goalIndex(), apply.appliedIndex()));
+        applyPaused = pausedMillis >= WORK_MILLIS;
+        sinceBackloggedMillis = oldestMillis >= WORK_MILLIS ? 0 : sinceBackloggedMillis + StallClock.TICK_MILLIS;
         if ((leads ? oldestMillis : pausedMillis) >= WORK_MILLIS) {
             found.add(stall(
                     Kind.APPLY_STALLED, oldestMillis, "its apply thread is stalled: a committed log entry has waited"));
@@ -120,9 +124,16 @@ final class StallDetector {
         return oldestMillis;
     }
 
+    boolean isApplyPaused() {
+        return applyPaused;
+    }
+
     Responsiveness responsiveness() {
         if (sinceStalledMillis < REMEMBERED_MILLIS) {
             return Responsiveness.STALLED;
+        }
+        if (sinceBackloggedMillis < REMEMBERED_MILLIS) {
+            return Responsiveness.BACKLOGGED;
         }
         return sinceSlowMillis < REMEMBERED_MILLIS ? Responsiveness.SLOW : Responsiveness.PROMPT;
     }

@@ -125,6 +125,11 @@ public final class StallMonitor {
                 .sum();
     }
 
+    /** Returns whether the apply thread has made no progress for seconds. Only the observing thread may call this. */
+    public boolean isApplyPaused() {
+        return detector.isApplyPaused();
+    }
+
     public Responsiveness responsiveness() {
         return responsiveness;
     }

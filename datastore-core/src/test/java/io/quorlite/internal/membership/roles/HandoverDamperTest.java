@@ -7,6 +7,7 @@ import io.quorlite.internal.membership.roles.HandoverPlanner.Cause;
 import io.quorlite.internal.membership.roles.HandoverPlanner.Leader;
 import io.quorlite.internal.membership.roles.HandoverPlanner.Report;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -83,5 +84,14 @@ class HandoverDamperTest {
         assertThat(damp(Rank.ORDINARY, YIELDED).yielded()).isFalse();
         damper.observe(2, 1);
         assertThat(damp(Rank.ORDINARY, YIELDED).yielded()).isTrue();
+    }
+
+    @Test
+    void doublesTheTimeBetweenTransfersForABacklog() {
+        HandoverDamper own = new HandoverDamper();
+
+        assertThat(LongStream.range(0, 10)
+                        .filter(minute -> own.tryTransferForBacklog(minute * HandoverDamper.BACKLOG_MILLIS)))
+                .containsExactly(0L, 1L, 3L, 7L);
     }
 }

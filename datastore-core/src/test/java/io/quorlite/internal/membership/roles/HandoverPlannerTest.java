@@ -17,6 +17,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** In every case, member 1 is the leader, and a log that ends before index 7 is lagging. */
 class HandoverPlannerTest {
@@ -206,5 +208,15 @@ class HandoverPlannerTest {
                 new Leader(leader, Objects.requireNonNull(cause), 7, HandoverPlanner.LONG_STALL_MILLIS, mayRotate),
                 List.of(all.stream().map(Report::memberId).toList()),
                 all.stream().filter(each -> !each.equals(leader)).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5000, PROMPT, true", "5000, SLOW, false", "10000, SLOW, true", "60000, BACKLOGGED, false"})
+    void leaderWithApplyBacklogNeedsClearlyFasterVoter(long millis, Responsiveness voter, boolean transfers) {
+        Leader leader = new Leader(fit(1, ORDINARY, 9), Cause.APPLY_STALLED, 7, millis, false);
+        List<Report> reports = List.of(new Report(2, voter, 9, ORDINARY, Fitness.FIT, false));
+
+        assertThat(HandoverPlanner.successor(leader, List.of(THREE), reports).isPresent())
+                .isEqualTo(transfers);
     }
 }

@@ -21,4 +21,14 @@ class VoterConditionsTest {
         assertThat(VoterConditions.decode(2, ByteBuffer.wrap(encoded))).isEqualTo(full);
         assertThat(VoterConditions.decode(2, ByteBuffer.wrap(former))).isEqualTo(full.withFitness(Fitness.RELUCTANT));
     }
+
+    @Test
+    void backloggedVoterIsSlowForRelease05() {
+        Report report = new Report(2, Responsiveness.BACKLOGGED, 9, Rank.PREFERRED, Fitness.FIT, false);
+
+        byte[] encoded = VoterConditions.encode(report);
+
+        assertThat(encoded).startsWith(HexFormat.of().parseHex("0000000000000000090201000206"));
+        assertThat(VoterConditions.decode(2, ByteBuffer.wrap(encoded))).isEqualTo(report);
+    }
 }

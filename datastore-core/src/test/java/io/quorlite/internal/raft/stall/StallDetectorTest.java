@@ -2,6 +2,7 @@ package io.quorlite.internal.raft.stall;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.membership.roles.Responsiveness;
 import io.quorlite.internal.raft.stall.StallDetector.ApplySample;
 import io.quorlite.internal.raft.stall.StallDetector.LogSample;
 import io.quorlite.replication.Impairment.Kind;
@@ -67,5 +68,15 @@ class StallDetectorTest {
                 .isEmpty();
         assertThat(stalls(true, now -> new LogSample(9, 9, 9, now, true), BLOCKED_APPLY))
                 .containsExactly(Kind.DISK_STALLED, Kind.APPLY_STALLED);
+    }
+
+    @Test
+    void followerReportsTheBacklogThatWouldStallALeader() {
+        StallDetector detector = new StallDetector(Path.of("raft"));
+        for (long now = 0; now < 20_000; now += StallClock.TICK_MILLIS) {
+            detector.observe(IDLE_LOG.apply(now), new ApplySample(now, now / 2, 0, false, true), false, true);
+        }
+
+        assertThat(detector.responsiveness()).isEqualTo(Responsiveness.BACKLOGGED);
     }
 }
