@@ -98,6 +98,7 @@ public final class Datastore implements AutoCloseable {
         this.databases = new Databases(node.sql(), callbacks);
         this.memberOrders = new MemberOrders(
                 node.replication(),
+                node.log().failover(),
                 node.records(),
                 node.group().expected(),
                 node.group().retries(),

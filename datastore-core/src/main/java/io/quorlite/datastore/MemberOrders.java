@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.membership.ExpectedMembers;
 import io.quorlite.internal.membership.group.MembershipRequest;
@@ -40,6 +41,7 @@ public final class MemberOrders {
 
     private final Callbacks callbacks;
     private final Replication replication;
+    private final Failover failover;
     private final SystemRecords records;
     private final ExpectedMembers expected;
     private final LeaderRetries retries;
@@ -57,6 +59,7 @@ public final class MemberOrders {
      */
     MemberOrders(
             Replication replication,
+            Failover failover,
             SystemRecords records,
             ExpectedMembers expected,
             LeaderRetries retries,
@@ -66,6 +69,7 @@ public final class MemberOrders {
             Callbacks callbacks) {
         this.callbacks = callbacks;
         this.replication = replication;
+        this.failover = failover;
         this.records = records;
         this.expected = expected;
         this.retries = retries;
@@ -258,8 +262,7 @@ public final class MemberOrders {
     /** Completes with the leader's final response. Sets {@code begun} as soon as the change may have started. */
     private CompletableFuture<byte[]> poll(MembershipRequest request, AtomicBoolean begun) {
         byte[] encoded = request.encode();
-        return retries.call(() -> replication
-                .askLeader(encoded)
+        return retries.call(() -> failover.ask(encoded)
                 .whenComplete((response, failure) -> begun.compareAndSet(
                         false, failure == null ? MembershipRequest.isInProgress(response) : mayHaveArrived(failure)))
                 .thenCompose(response -> MembershipRequest.isOutcome(response)

@@ -8,6 +8,7 @@ import io.quorlite.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.concurrent.Callbacks;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.proposal.AuthenticatedProposer;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.proposal.SystemCalls;
@@ -28,7 +29,8 @@ class AuthenticatedProposerTest {
     private static final Caller ALICE = new Caller.User("alice", 1);
 
     private final ScriptedReplication replication = new ScriptedReplication();
-    private final Proposer proposer = new Proposer(replication, 77, Long.MAX_VALUE / 2, () -> 0);
+    private final Proposer proposer =
+            new Proposer(replication, new Failover(replication, () -> 0), 77, Long.MAX_VALUE / 2, () -> 0);
     private final SystemTable table = SystemTable.of(List.of());
     private final SystemCalls records = new SystemCalls(
             () -> table,

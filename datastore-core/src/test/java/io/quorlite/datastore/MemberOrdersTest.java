@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.concurrent.Callbacks;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.proposal.SystemCalls;
 import io.quorlite.internal.kv.read.AppliedBarriers;
@@ -26,10 +27,11 @@ class MemberOrdersTest {
     private final SystemCalls records = new SystemCalls(
             () -> table,
             new AppliedBarriers(replication, new AppliedIndex(0, 1), attempts),
-            new Proposer(replication, 77, Long.MAX_VALUE / 2, () -> 0));
+            new Proposer(replication, new Failover(replication, () -> 0), 77, Long.MAX_VALUE / 2, () -> 0));
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private final MemberOrders orders = new MemberOrders(
             replication,
+            new Failover(replication, () -> 0),
             records,
             new ExpectedMembers(replication, records, () -> false),
             attempts,

@@ -1,6 +1,7 @@
 package io.quorlite.internal.command;
 
 import io.quorlite.mvcc.Bytes;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param number the chunk's position in its group, from 0; -1 in an {@link #abandonment}
  * @param pages the encoded page differences
  * @param commit the properties of the whole group; null unless this is its last chunk
+ * @param receipts the receipts of the group's forwarded transactions; empty unless this is its last chunk
  */
 public record PageChunk(
         long database,
@@ -18,8 +20,19 @@ public record PageChunk(
         long group,
         int number,
         Bytes pages,
-        @Nullable Commit commit) implements SqlEntry {
+        @Nullable Commit commit,
+        List<CommitReceipt> receipts)
+        implements SqlEntry {
     private static final int ABANDONMENT = -1;
+
+    /** Creates a chunk without receipts. */
+    public PageChunk(long database, long sequence, long group, int number, Bytes pages, @Nullable Commit commit) {
+        this(database, sequence, group, number, pages, commit, List.of());
+    }
+
+    public PageChunk withReceipts(List<CommitReceipt> others) {
+        return new PageChunk(database, sequence, group, number, pages, commit, List.copyOf(others));
+    }
 
     /**
      * The database states before and after a commit group.

@@ -24,7 +24,9 @@ public enum Feature {
     PREFIX_QUOTAS(0, 4),
     ACTIVITY_REPORTS(0, 4),
     /** The first commit group of a restored SQL database without a checksum carries only the changed pages. */
-    IN_PLACE_CONVERSION(0, 6);
+    IN_PLACE_CONVERSION(0, 6),
+    /** A forwarded SQL call is valid in one term, and leaves a receipt in the log if it commits. */
+    COMMIT_RECEIPTS(0, 6);
 
     private final int major;
     private final int minor;

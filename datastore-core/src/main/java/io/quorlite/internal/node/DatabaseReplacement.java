@@ -79,7 +79,7 @@ record DatabaseReplacement(
         boolean repairing = state.outOfService() != null;
         // The snapshot may contain this member's pending proposals, so fail them with an unknown outcome before the
         // applied index advances.
-        log.proposer().failSentAsUnknown();
+        log.entriesSkipped();
         swap(files);
         StorePosition position = state.position();
         if (repairing) { // Rebuild, which is repairing this member, runs the other steps
@@ -99,7 +99,7 @@ record DatabaseReplacement(
     @Override
     public void suspend(DatastoreException reason) {
         // this member will not apply the entries of its pending proposals, so their outcome is unknown
-        log.proposer().failSentAsUnknown();
+        log.entriesSkipped();
         leases.demote(); // stop reporting stale leases; leadership is about to be transferred
         roles.demote();
         hub.fail(reason);
@@ -112,7 +112,7 @@ record DatabaseReplacement(
 
     @Override
     public void resume() {
-        log.proposer().failSentAsUnknown(); // repeated: the snapshot may hold proposals sent since suspend()
+        log.entriesSkipped(); // repeated: the snapshot may hold proposals sent since suspend()
         try {
             sql.begin(); // unlike sql.replaced(), lets lagging SQL databases replay the log
         } catch (IOException e) {

@@ -151,7 +151,7 @@ public final class MemberNode implements AutoCloseable {
                 config.electionTimeout().toMillis(),
                 nanoClock);
         this.leases = new LeaseCalls(
-                replication, logParts.retries(), logParts.barriers(), state::leases, state::auth, leaseKeeper);
+                logParts.failover(), logParts.retries(), logParts.barriers(), state::leases, state::auth, leaseKeeper);
         this.records = new SystemCalls(state::records, logParts.barriers(), proposer);
         boolean alone = identity.initialMembers().size() == 1;
         StoredVersion storedVersion = new StoredVersion(
@@ -503,6 +503,13 @@ public final class MemberNode implements AutoCloseable {
 
     private void closeParts() {
         directory.closing();
+        if (replication().isLeader()
+                && replication().members().stream()
+                                .filter(each -> !each.learner())
+                                .count()
+                        > 1) {
+            sql.drain().awaitBeforeClose(); // first, because the open transactions need the proposer
+        }
         logParts.proposer().rejectNewCommands(ExceptionMapper.stopped());
         logParts.proposer().awaitIdle(DRAIN_MAX);
         List<Exception> failures = new ArrayList<>();

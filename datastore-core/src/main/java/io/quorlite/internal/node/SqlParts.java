@@ -23,6 +23,7 @@ import io.quorlite.internal.sql.routing.DatabaseSessions;
 import io.quorlite.internal.sql.routing.LeaderSessions;
 import io.quorlite.internal.sql.routing.LeaderSqlTransport;
 import io.quorlite.internal.sql.routing.ReplicaExportGuard;
+import io.quorlite.internal.sql.routing.WriteDrain;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.sql.storage.SqlScrub;
@@ -52,6 +53,7 @@ public record SqlParts(
         DatabaseSessions sessions,
         ReplicaExportGuard exportCheck,
         LeaderSessions leaderSessions,
+        WriteDrain drain,
         SqlExports exports,
         StoreSnapshots snapshots,
         SqlRebuild rebuild,
@@ -92,6 +94,7 @@ public record SqlParts(
         SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());
         DatabaseCatalog catalog = new DatabaseCatalog(
                 records, version, new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()), all);
+        WriteDrain drain = new WriteDrain(environment.nanoClock());
         DatabaseSessions sessions = new DatabaseSessions(
                 config.name(),
                 catalog,
@@ -100,13 +103,21 @@ public record SqlParts(
                 threads.timer(),
                 log.replication()::isLeader,
                 () -> new LeaderSqlTransport(
-                        log.replication(), directory.identity().memberId(), config.requestTimeout()));
+                        log.replication(),
+                        log.failover(),
+                        () -> Feature.COMMIT_RECEIPTS.isEnabled(version),
+                        directory.identity().memberId(),
+                        config.requestTimeout()),
+                log.failover(),
+                drain,
+                timeoutNanos);
         return new SqlParts(
                 new SqlLogDispatcher(state, all),
                 catalog,
                 sessions,
                 new ReplicaExportGuard(catalog, sessions, log.replication()::canFetchDatabase),
-                new LeaderSessions(log.replication(), (id, create) -> sessions.leaderSource(id)),
+                new LeaderSessions(log.replication(), log.failover(), sessions, drain),
+                drain,
                 exports,
                 new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
                 new SqlRebuild(config.name(), state, log.applied(), log.replication(), all, threads.sql()),

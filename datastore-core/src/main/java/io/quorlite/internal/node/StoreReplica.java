@@ -7,6 +7,7 @@ import io.quorlite.internal.health.PrefixQuotas;
 import io.quorlite.internal.integrity.repair.HashRequest;
 import io.quorlite.internal.integrity.repair.Integrity;
 import io.quorlite.internal.kv.apply.ApplyBatch;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.lease.LeaseKeeper;
 import io.quorlite.internal.kv.lease.LeaseRequest;
 import io.quorlite.internal.kv.metrics.ApplyMetrics;
@@ -22,11 +23,13 @@ import io.quorlite.internal.membership.group.GroupParts;
 import io.quorlite.internal.membership.group.MembershipRequest;
 import io.quorlite.internal.membership.group.MembershipRequestHandler;
 import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.internal.raft.leadership.OpenTransactions;
 import io.quorlite.internal.raft.snapshot.LiveSnapshot;
 import io.quorlite.internal.raft.snapshot.LiveSnapshots;
 import io.quorlite.internal.sql.replication.SqlLogDispatcher;
 import io.quorlite.internal.sql.routing.ForwardedSqlRequest;
 import io.quorlite.internal.sql.routing.LeaderSessions;
+import io.quorlite.internal.sql.routing.WriteDrain;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.disk.DiskSpace;
@@ -63,7 +66,7 @@ import org.slf4j.Logger;
  * <p>Each entry is decoded once. Entries that the database already contains, which are redelivered after a restart or a
  * snapshot, are skipped.
  */
-public final class StoreReplica implements Replica, LiveSnapshots {
+public final class StoreReplica implements Replica, LiveSnapshots, OpenTransactions {
     private static final Logger log = Loggers.getLogger(StoreReplica.class);
 
     private final String name;
@@ -71,6 +74,8 @@ public final class StoreReplica implements Replica, LiveSnapshots {
     private final AppliedIndex applied;
     private final WatchHub hub;
     private final Proposer proposer;
+    private final Failover failover;
+    private final WriteDrain drain;
     private final LeaseKeeper leases;
     private final MembershipRequestHandler changes;
     private final SystemCalls records;
@@ -117,6 +122,8 @@ public final class StoreReplica implements Replica, LiveSnapshots {
         this.applied = log.applied();
         this.hub = hub;
         this.proposer = log.proposer();
+        this.failover = log.failover();
+        this.drain = sql.drain();
         this.leases = leases;
         this.changes = group.changes();
         this.records = records;
@@ -207,6 +214,8 @@ public final class StoreReplica implements Replica, LiveSnapshots {
             long begunNanos = System.nanoTime();
             proposer.applying(begunNanos);
             state.write(batch);
+            batch.commitGroups().forEach(each -> failover.committed(each.group()));
+            failover.applied(batch.lastTerm());
             metrics.batchTook(System.nanoTime() - begunNanos);
             batch.nonWriteOutcomes().forEach(this::updateVolatileState);
             prefixQuotas.appliedForeign(batch.foreignWrites());
@@ -274,9 +283,20 @@ public final class StoreReplica implements Replica, LiveSnapshots {
                 leaderId == 0 ? "none" : MemberIdentity.hex(leaderId),
                 term);
         metrics.leaderChanged(leaderId);
+        failover.leaderChanged(leaderId, term);
         if (leaderId != 0) {
             runOnTimer(proposer::leaderKnown); // async: leaderKnown proposes, and Raft may hold a lock here
         }
+    }
+
+    @Override
+    public boolean drain() {
+        return drain.advance();
+    }
+
+    @Override
+    public void resume() {
+        drain.end();
     }
 
     private void runOnTimer(Runnable task) {

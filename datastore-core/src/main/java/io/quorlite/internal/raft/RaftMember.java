@@ -12,6 +12,7 @@ import io.quorlite.internal.raft.jraft.QuorliteNodeOptions;
 import io.quorlite.internal.raft.jraft.VotingPolicy;
 import io.quorlite.internal.raft.leadership.LeaderParts;
 import io.quorlite.internal.raft.leadership.LeadershipLoop;
+import io.quorlite.internal.raft.leadership.OpenTransactions;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.raft.log.VoteStore;
 import io.quorlite.internal.raft.membership.AppliedHistory;
@@ -248,7 +249,8 @@ final class RaftMember {
                                 progress,
                                 transport,
                                 votes::getTerm,
-                                changes::inProgress),
+                                changes::inProgress,
+                                replica instanceof OpenTransactions open ? open : OpenTransactions.NONE),
                         stalls,
                         candidacy,
                         lostTailPolicy::mayStand,

@@ -8,6 +8,7 @@ import io.quorlite.internal.system.SystemTable;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -76,8 +77,9 @@ final class CommitGroupCounts {
         long id = command.database();
         Long count = counts.get(id);
         if (count == null || command.sequence() != count + 1) {
+            // The database is unknown or the group is out of sequence, so the group commits no transaction.
             return new Outcome.CommitGroupOrdered(
-                    command); // not counted: the database is unknown or the group is out of sequence
+                    command instanceof PageChunk chunk ? chunk.withReceipts(List.of()) : command);
         }
         if (command.isLast()) {
             counts.put(id, command.sequence());

@@ -59,7 +59,10 @@ public record BackupParts(
                         state::staging,
                         log.replication()::isLeader,
                         id -> {
-                            var unused = log.proposer().propose(new RestoreStep.Drop(id));
+                            var unused = log.proposer()
+                                    .proposeInTerm(
+                                            new RestoreStep.Drop(id),
+                                            log.failover().term());
                         },
                         nanoClock));
     }

@@ -6,12 +6,12 @@ import io.quorlite.auth.Rights;
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.internal.auth.RequestAuthorizer;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.read.AppliedBarriers;
 import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.lease.LeaseTable;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.replication.Replication;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * read unless the caller is root. Thread-safe; does not block.
  */
 public final class LeaseCalls {
-    private final Replication replication;
+    private final Failover failover;
     private final LeaderRetries retries;
     private final AppliedBarriers barriers;
     private final Supplier<LeaseTable> table;
@@ -32,13 +32,13 @@ public final class LeaseCalls {
     private final LeaseKeeper keeper;
 
     public LeaseCalls(
-            Replication replication,
+            Failover failover,
             LeaderRetries retries,
             AppliedBarriers barriers,
             Supplier<LeaseTable> table,
             Supplier<AuthState> auth,
             LeaseKeeper keeper) {
-        this.replication = replication;
+        this.failover = failover;
         this.retries = retries;
         this.barriers = barriers;
         this.table = table;
@@ -111,8 +111,7 @@ public final class LeaseCalls {
 
     private <T> CompletableFuture<T> sendToLeader(LeaseRequest request, Function<byte[], T> decode) {
         byte[] encoded = request.encode();
-        return retries.call(() -> replication
-                .askLeader(encoded)
+        return retries.call(() -> failover.ask(encoded)
                 .thenCompose(response -> LeaseRequest.isSuccess(response)
                         ? CompletableFuture.completedFuture(decode.apply(response))
                         : CompletableFuture.failedFuture(LeaderRetries.notLeader())));

@@ -187,7 +187,7 @@ public final class LeaseKeeper {
         // The log holds a checkpoint of this lease's remaining TTL. Clear it before renewing, or the next leader would
         // start from that stale value. Clearing takes time, so confirm leadership again afterwards.
         var fullTtl = new Command.LeaseCheckpoint.Remaining(leaseId, 0);
-        return proposer.propose(new Command.LeaseCheckpoint(List.of(fullTtl)))
+        return proposer.proposeInTerm(new Command.LeaseCheckpoint(List.of(fullTtl)), leaderTerm)
                 .thenCompose(reset -> withConfirmedLeadership(
                         leaderTerm, () -> renewal(leaseId, deadlines.renewAfterReset(leaseId, nowMillis()))));
     }

@@ -3,6 +3,7 @@ package io.quorlite.internal.kv.proposal;
 import io.quorlite.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommitGroup;
+import io.quorlite.internal.command.CommitReceipt;
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.RestoreStep;
 import io.quorlite.internal.command.SqlStatement;
@@ -55,7 +56,9 @@ public final class CommandCost {
             return OVERHEAD_BYTES + chunk.data().length();
         }
         if (command instanceof PageChunk chunk) {
-            return 2 * OVERHEAD_BYTES + chunk.pages().length();
+            return 2 * OVERHEAD_BYTES
+                    + chunk.pages().length()
+                    + chunk.receipts().size() * CommitReceipt.BYTES_MAX;
         }
         if (command instanceof CommitGroup group) {
             return saturated(bytes(group));

@@ -1,6 +1,7 @@
 package io.quorlite.internal.kv.proposal;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.read.AppliedBarriers;
 import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.read.LeaderRetries;
@@ -23,6 +24,7 @@ public record LogParts(
         LeaderRetries retries,
         AppliedBarriers barriers,
         Proposer proposer,
+        Failover failover,
         Recent recent) {
     /** A mutable holder of the cached Raft status. */
     static final class Recent {
@@ -43,12 +45,14 @@ public record LogParts(
             Replication replication, StorePosition position, long origin, long timeoutNanos, LongSupplier nanoClock) {
         AppliedIndex applied = new AppliedIndex(position.appliedIndex(), position.appliedTerm());
         LeaderRetries retries = new LeaderRetries(timeoutNanos, nanoClock);
+        Failover failover = new Failover(replication, nanoClock);
         return new LogParts(
                 replication,
                 applied,
                 retries,
                 new AppliedBarriers(replication, applied, retries),
-                new Proposer(replication, origin, timeoutNanos, nanoClock),
+                new Proposer(replication, failover, origin, timeoutNanos, nanoClock),
+                failover,
                 new Recent(replication.status()));
     }
 
@@ -62,7 +66,14 @@ public record LogParts(
             proposer.leaderKnown();
         }
         proposer.expire();
+        failover.tick();
         retries.tick();
+    }
+
+    /** Makes the outcome of all sent writes unknown, because a snapshot may contain them. */
+    public void entriesSkipped() {
+        proposer.failSentAsUnknown();
+        failover.entriesSkipped();
     }
 
     /** Compacts the Raft log, retrying while another compaction is in progress. */
@@ -72,6 +83,7 @@ public record LogParts(
 
     public void stop(DatastoreException reason) {
         proposer.stop(reason);
+        failover.stop();
         retries.stop(reason);
         applied.stop(reason);
     }

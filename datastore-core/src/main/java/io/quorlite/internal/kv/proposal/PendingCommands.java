@@ -26,7 +26,7 @@ final class PendingCommands {
     /** A command whose caller is waiting for the result. */
     static final class Pending {
         final Proposal proposal;
-        final boolean resendable; // whether to resend the command if no leader accepted its entry
+
         final int bytes;
         final int operations;
         final long deadlineNanos;
@@ -36,9 +36,9 @@ final class PendingCommands {
 
         @Nullable InFlightEntry entry; // null while queued
 
-        Pending(Proposal proposal, boolean resendable, int bytes, int operations, long deadlineNanos, long graceNanos) {
+        Pending(Proposal proposal, int bytes, int operations, long deadlineNanos, long graceNanos) {
             this.proposal = proposal;
-            this.resendable = resendable;
+
             this.bytes = bytes;
             this.operations = operations;
             this.deadlineNanos = deadlineNanos;
@@ -67,7 +67,7 @@ final class PendingCommands {
     }
 
     /**
-     * Queues a command for sending to the Raft log: either a new command, or one whose log entry no leader accepted.
+     * Queues a command for sending to the Raft log: either a new command, or one whose log entry can never commit.
      */
     void queue(Pending command) {
         command.entry = null;

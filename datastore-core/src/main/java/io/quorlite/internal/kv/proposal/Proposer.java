@@ -7,6 +7,7 @@ import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.command.RequestId;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.proposal.PendingCommands.Pending;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.statemachine.Outcome;
@@ -36,8 +37,8 @@ import org.slf4j.Logger;
  * the apply thread does the sending, one thread at a time, so commands are sent in arrival order.
  *
  * <p>A command that never entered a log is resent until its deadline, or rejected. The outcome of a sent command is
- * unknown until it is applied. If an entry of a later term is applied first, the command has failed, because terms
- * never decrease along the log.
+ * unknown until it is applied. If an entry of a later term is applied first, that copy can never commit, and the
+ * command is queued again if {@link Failover} allows it.
  *
  * <p>Thread-safe. One lock guards all state; it is never held while calling the Raft log or completing a future.
  */
@@ -78,6 +79,7 @@ public final class Proposer {
     private static final Logger log = Loggers.getLogger(Proposer.class);
 
     private final Replication replication;
+    private final Failover failover;
     private final long origin;
     private final long timeoutNanos;
     private final LongSupplier nanoClock;
@@ -89,6 +91,7 @@ public final class Proposer {
     private long lastSequence;
     private long judgedSequence; // value of lastSequence when adaptBatching() last ran
     private long appliedTerm;
+    private long lastSentTerm = Long.MAX_VALUE; // the term in which the latest entry was sent
     private int inFlight;
     private boolean leaderless; // no leader accepted an entry; sending pauses until a leader is known
     private boolean sending;
@@ -104,8 +107,10 @@ public final class Proposer {
      * @param origin a random id of this process run, so that logged commands from before a restart are not mistaken for
      *     pending ones
      */
-    public Proposer(Replication replication, long origin, long timeoutNanos, LongSupplier nanoClock) {
+    public Proposer(
+            Replication replication, Failover failover, long origin, long timeoutNanos, LongSupplier nanoClock) {
         this.replication = replication;
+        this.failover = failover;
         this.origin = origin;
         this.timeoutNanos = timeoutNanos;
         this.nanoClock = nanoClock;
@@ -116,7 +121,7 @@ public final class Proposer {
      * {@link DatastoreException}.
      */
     public CompletableFuture<Outcome> propose(Command command) {
-        return propose(command, true, true);
+        return propose(command, true);
     }
 
     /**
@@ -124,7 +129,7 @@ public final class Proposer {
      * the timeout.
      */
     public CompletableFuture<Outcome> proposeForClient(Command command) {
-        return propose(command, true, false);
+        return propose(command, false);
     }
 
     /**
@@ -132,10 +137,10 @@ public final class Proposer {
      * expired lease. The command is never resent, and is a no-op if it is committed in an entry of another term.
      */
     public CompletableFuture<Outcome> proposeInTerm(Command command, long term) {
-        return propose(new Command.InTerm(term, command), false, true);
+        return propose(new Command.InTerm(term, command), true);
     }
 
-    private CompletableFuture<Outcome> propose(Command command, boolean resend, boolean ignoreBacklog) {
+    private CompletableFuture<Outcome> propose(Command command, boolean ignoreBacklog) {
         int bytes = CommandCost.bytes(command);
         int operations = CommandCost.operations(command);
         Pending added;
@@ -152,7 +157,7 @@ public final class Proposer {
             }
             RequestId id = new RequestId(origin, ++lastSequence);
             long graceNanos = ignoreBacklog ? TimeUnit.SECONDS.toNanos(bytes / SLOWEST_BYTES_PER_SECOND) : 0;
-            added = new Pending(new Proposal(id, command), resend, bytes, operations, now + timeoutNanos, graceNanos);
+            added = new Pending(new Proposal(id, command), bytes, operations, now + timeoutNanos, graceNanos);
             added.phases.enter(Phase.QUEUE, now);
             pending.add(added);
         }
@@ -198,7 +203,7 @@ public final class Proposer {
         synchronized (lock) {
             if (term > appliedTerm) {
                 appliedTerm = term;
-                failEarlierTerms(completions);
+                repeatEarlierTerms(completions);
             }
             long now = proposals.isEmpty() ? 0 : nanoClock.getAsLong();
             for (int i = 0; i < proposals.size(); i++) {
@@ -248,8 +253,9 @@ public final class Proposer {
         List<Runnable> completions = new ArrayList<>();
         synchronized (lock) {
             takeDeferred(completions);
+            boolean noLeader = awaitsLeader();
             for (Pending command : pending.expired(nanoClock.getAsLong(), transferring)) {
-                fail(command, timedOut(command), completions);
+                fail(command, timedOut(command, noLeader), completions);
             }
         }
         completions.forEach(Runnable::run);
@@ -360,14 +366,19 @@ public final class Proposer {
      */
     private boolean isBacklogged(long nowNanos) {
         Pending next = pending.firstWaiting();
-        return next != null && !leaderless && next.deadlineNanos - nowNanos < timeoutNanos / WAIT_DIVISOR;
+        return next != null && !awaitsLeader() && next.deadlineNanos - nowNanos < timeoutNanos / WAIT_DIVISOR;
     }
 
-    private DatastoreException timedOut(Pending command) {
+    /** Returns whether sending is paused. A new command must not overtake one that may have to be repeated. */
+    private boolean awaitsLeader() {
+        return leaderless || (pending.size() > pending.waitingCount() && failover.isInDoubt(lastSentTerm));
+    }
+
+    private static DatastoreException timedOut(Pending command, boolean noLeader) {
         if (command.isSent()) {
             return unknown("the write was proposed but not applied within the request timeout; its outcome is unknown");
         }
-        return leaderless
+        return noLeader
                 ? new DatastoreException(Kind.NO_LEADER, "no leader within the request timeout")
                 : new DatastoreException(
                         Kind.OVERLOADED,
@@ -416,7 +427,7 @@ public final class Proposer {
     private @Nullable Entry next() {
         synchronized (lock) {
             if (stopped != null
-                    || leaderless
+                    || awaitsLeader()
                     || inFlight >= IN_FLIGHT_MAX
                     || !pending.hasWaiting()
                     || batching.shouldWait(pending.waitingCount(), pending.waitingBytes(), nanoClock.getAsLong())) {
@@ -434,10 +445,10 @@ public final class Proposer {
         }
     }
 
-    private void failEarlierTerms(List<Runnable> completions) {
+    private void repeatEarlierTerms(List<Runnable> completions) {
         for (Pending command : pending.sent()) {
             if (command.entry instanceof Entry entry && entry.isOvertaken()) {
-                fail(command, overtaken(), completions);
+                entry.takeBack(true, overtaken(), completions);
             }
         }
     }
@@ -501,8 +512,10 @@ public final class Proposer {
             List<Runnable> completions = new ArrayList<>();
             synchronized (lock) {
                 sentTerm = term;
+                lastSentTerm = term;
                 if (isOvertaken()) { // a later term's entry was applied before this callback
-                    open().forEach(command -> fail(command, overtaken(), completions));
+                    leaderless = true; // the known leader is outdated
+                    takeBack(true, overtaken(), completions);
                 }
             }
             completions.forEach(Runnable::run);
@@ -513,18 +526,9 @@ public final class Proposer {
         public void refused(ReplicationException reason) {
             List<Runnable> completions = new ArrayList<>();
             synchronized (lock) {
-                List<Pending> returned = open();
-                releaseSlot();
                 boolean resend = stopped == null && isLeaderUnavailable(reason.kind());
-                leaderless |= resend;
-                for (Pending command : returned) {
-                    if (resend && command.resendable) {
-                        command.phases.enter(Phase.QUEUE);
-                        pending.queue(command);
-                    } else {
-                        fail(command, ExceptionMapper.ofReplication(reason), completions);
-                    }
-                }
+                leaderless |= resend && !isOvertaken();
+                takeBack(resend, ExceptionMapper.ofReplication(reason), completions);
             }
             completions.forEach(Runnable::run);
             send();
@@ -538,6 +542,19 @@ public final class Proposer {
                 releaseSlot();
             }
             send();
+        }
+
+        /** Queues the commands again or fails them. This entry must be certain never to commit. */
+        void takeBack(boolean resend, DatastoreException reason, List<Runnable> completions) {
+            releaseSlot();
+            for (Pending command : open()) {
+                if (resend && Failover.mayRepeat(command.proposal.command())) {
+                    command.phases.enter(Phase.QUEUE);
+                    pending.queue(command);
+                } else {
+                    fail(command, reason, completions);
+                }
+            }
         }
 
         private List<Pending> open() {

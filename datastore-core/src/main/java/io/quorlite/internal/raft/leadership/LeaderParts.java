@@ -23,7 +23,8 @@ public record LeaderParts(
         FollowerProgress progress,
         PeerTransport transport,
         LongSupplier term,
-        BooleanSupplier membersChanging) {
+        BooleanSupplier membersChanging,
+        OpenTransactions transactions) {
     long selfId() {
         return config.self().id();
     }

@@ -310,6 +310,7 @@ public final class LeadershipLoop {
 
     private CompletableFuture<Void> end() {
         parts.engine().pauseProposals(false);
+        parts.transactions().resume();
         transfer = null;
         return outcome;
     }

@@ -21,6 +21,8 @@ final class LeadershipTransfer {
     private enum Stage {
         /** Writes continue until the target responds and has the entries from before the transfer. */
         CATCH_UP,
+        /** Open transactions may finish, and new ones wait for the next leader. */
+        FINISH,
         /** Proposals are paused until the target has all entries. */
         DRAIN,
         /** The target has been told to start an election. */
@@ -57,7 +59,7 @@ final class LeadershipTransfer {
 
     /**
      * Takes the next step that is due, and returns whether the transfer has succeeded. The caller must resume the
-     * proposals after the transfer has ended in any way.
+     * proposals and transactions after the transfer has ended in any way.
      */
     boolean advance() throws ReplicationException {
         if (stage != Stage.ELECTION && !parts.leadsIn(term)) {
@@ -72,6 +74,10 @@ final class LeadershipTransfer {
         }
         if (stage == Stage.CATCH_UP) {
             catchUp();
+        }
+        if (stage == Stage.FINISH && (cause.isStall() || parts.transactions().drain())) {
+            parts.engine().pauseProposals(true);
+            enter(Stage.DRAIN);
         }
         if (stage == Stage.DRAIN) {
             drain();
@@ -88,8 +94,7 @@ final class LeadershipTransfer {
         // The next leader finishes an interrupted membership change, so a slow change does not block the transfer.
         boolean settled = !parts.membersChanging().getAsBoolean() || hasLasted(1);
         if (cause == Cause.DISK_STALLED || (responds && settled && matchIndex >= goalIndex)) {
-            parts.engine().pauseProposals(true);
-            enter(Stage.DRAIN);
+            enter(Stage.FINISH);
         } else if (!parts.transport().isReachable(target) || (lacksProgress() && !responds)) {
             throw failure(Kind.MEMBERSHIP, "it is not responding");
         } else if (lacksProgress() || hasLasted(LONG_TIMEOUTS)) {

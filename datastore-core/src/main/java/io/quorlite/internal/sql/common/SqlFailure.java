@@ -37,6 +37,9 @@ public final class SqlFailure extends Exception {
     /** SQLite's result code {@code SQLITE_FULL}, reported if a statement exceeds the limit on temporary files. */
     static final int NO_SPACE = 13;
 
+    /** The words by which a follower recognizes a conflict that a leader change has caused. All releases use them. */
+    public static final String LEADER_CHANGED = "the leader changed";
+
     private final Kind kind;
     private final int code;
 
@@ -73,7 +76,7 @@ public final class SqlFailure extends Exception {
     }
 
     public static SqlFailure leaderChanged() {
-        return conflict("the leader changed; retry the transaction");
+        return conflict(LEADER_CHANGED + "; retry the transaction");
     }
 
     public static SqlFailure unknown() {

@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.routing;
 
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.read.AppliedBarriers;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.storage.EmbeddedNodes;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Opens SQL sessions on this member, for its own clients and for clients of followers. Thread-safe. */
 public final class DatabaseSessions implements EmbeddedNodes.Node {
@@ -27,6 +29,9 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
     private final ScheduledExecutorService timer;
     private final BooleanSupplier leading;
     private final Supplier<SqlTransport> leaders;
+    private final Failover failover;
+    private final WriteDrain drain;
+    private final long timeoutNanos;
 
     /**
      * @param node this member's name
@@ -35,6 +40,7 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
      * @param leading whether this member is the leader right now. A cached result would route writes to a former
      *     leader, which rejects them
      * @param leaders creates the transports over which sessions forward their calls to the current leader
+     * @param timeoutNanos how long a call is repeated after a leader change
      */
     public DatabaseSessions(
             String node,
@@ -43,7 +49,10 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
             AppliedBarriers barriers,
             ScheduledExecutorService timer,
             BooleanSupplier leading,
-            Supplier<SqlTransport> leaders) {
+            Supplier<SqlTransport> leaders,
+            Failover failover,
+            WriteDrain drain,
+            long timeoutNanos) {
         this.node = node;
         this.catalog = catalog;
         this.open = open;
@@ -51,6 +60,9 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
         this.timer = timer;
         this.leading = leading;
         this.leaders = leaders;
+        this.failover = failover;
+        this.drain = drain;
+        this.timeoutNanos = timeoutNanos;
     }
 
     @Override
@@ -70,12 +82,17 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
     public Session session(SqlDatabase database) throws SessionException {
         String id = Long.toHexString(database.id());
         return new RoutingSession(
-                database.open(barrier(database), leading, timer),
+                openLocal(database, null),
                 () -> new RemoteSession(leaders.get(), id, false),
                 // Use the local session if the database is closed, so that it reports the error. A forwarded client
                 // would retry forever.
                 () -> leading.getAsBoolean() || database.isClosed(),
-                database::isClosed);
+                database::isClosed,
+                new CallRepeater(failover, timeoutNanos));
+    }
+
+    private Session openLocal(SqlDatabase database, DrainableSession.@Nullable Origin origin) throws SessionException {
+        return new DrainableSession(drain, origin, permit -> database.open(barrier(database), leading, timer, permit));
     }
 
     /**
@@ -84,7 +101,7 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
      *
      * @param id the database's id in hex; followers send the id because a name can be reused after a drop
      */
-    public SessionSource leaderSource(String id) throws SessionException {
+    SessionSource leaderSource(String id, DrainableSession.@Nullable Origin origin) throws SessionException {
         SqlDatabase known = open.get(Long.parseUnsignedLong(id, 16));
         if (known == null) { // the database may have just been created
             try {
@@ -106,7 +123,7 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
         return new SessionSource() {
             @Override
             public Session open() throws SessionException {
-                return database.open(barrier(database), leading, timer);
+                return openLocal(database, origin);
             }
 
             @Override

@@ -1,5 +1,7 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.internal.kv.failover.Failover;
+import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.jdbc.session.internal.remote.HostLimits;
 import io.quorlite.jdbc.session.internal.remote.HostedClient;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
@@ -9,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Hosts, on the leader, the SQL sessions of clients connected to other members; see {@link RoutingSession}. Uses threads
@@ -24,21 +27,43 @@ public final class LeaderSessions implements AutoCloseable {
     private static final long UNREACHABLE_MILLIS = TimeUnit.SECONDS.toMillis(5);
 
     private final Replication replication;
+    private final Failover failover;
+    private final DatabaseSessions sessions;
+    private final WriteDrain drain;
     private final SessionHost host;
-    private final Map<Long, HostedClient> members = new ConcurrentHashMap<>();
+    private final Map<Sender, Client> members = new ConcurrentHashMap<>();
 
-    /**
-     * Creates the host of forwarded SQL sessions.
-     *
-     * @param databases looks up this member's databases by the database id that a follower sends
-     */
-    public LeaderSessions(Replication replication, SessionHost.Databases databases) {
+    /** A follower in one term of this leader. Its sessions end with that term. */
+    private record Sender(long memberId, long term) {}
+
+    private record Client(HostedClient hosted, AtomicBoolean wantsReceipts) {}
+
+    public LeaderSessions(Replication replication, Failover failover, DatabaseSessions sessions, WriteDrain drain) {
         this.replication = replication;
-        this.host = new SessionHost(databases, HostLimits.ofThisProcess());
+        this.failover = failover;
+        this.sessions = sessions;
+        this.drain = drain;
+        this.host = new SessionHost((id, create) -> sessions.leaderSource(id, null), HostLimits.ofThisProcess());
     }
 
     public CompletableFuture<byte[]> handle(ForwardedSqlRequest request) {
-        return members.computeIfAbsent(request.memberId(), id -> host.connect()).handle(request.message());
+        long term = failover.term();
+        if (request.term() != 0 && request.term() != term) {
+            return CompletableFuture.failedFuture(LeaderRetries.notLeader());
+        }
+        Client client = members.computeIfAbsent(new Sender(request.memberId(), term), this::connect);
+        if (request.term() != 0) {
+            client.wantsReceipts().set(true); // the follower may see the new cluster version before this member does
+        }
+        CompletableFuture<byte[]> reply = client.hosted().handle(request.message());
+        drain.enter();
+        return reply.whenComplete((sent, failure) -> drain.leave());
+    }
+
+    private Client connect(Sender sender) {
+        AtomicBoolean wantsReceipts = new AtomicBoolean();
+        var origin = new DrainableSession.Origin(sender.term(), wantsReceipts::get);
+        return new Client(host.connect((id, create) -> sessions.leaderSource(id, origin)), wantsReceipts);
     }
 
     /**
@@ -50,21 +75,22 @@ public final class LeaderSessions implements AutoCloseable {
             return;
         }
         host.closeIdleSessions();
-        if (!replication.status().isLeader()) { // clients now use the new leader
-            members.keySet().forEach(this::closeSessionsOf);
-            return;
-        }
+        boolean leads = replication.status().isLeader();
+        long term = failover.term();
+        members.keySet().stream()
+                .filter(sender -> !leads || sender.term() < term)
+                .forEach(this::closeSessionsOf);
         for (MemberProgress progress : replication.progress()) {
             if (progress.silentMillis() > UNREACHABLE_MILLIS) {
-                closeSessionsOf(progress.memberId());
+                closeSessionsOf(new Sender(progress.memberId(), term));
             }
         }
     }
 
-    private void closeSessionsOf(long memberId) {
-        HostedClient gone = members.remove(memberId);
+    private void closeSessionsOf(Sender sender) {
+        Client gone = members.remove(sender);
         if (gone != null) {
-            gone.close();
+            gone.hosted().close();
         }
     }
 

@@ -1,6 +1,8 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.support.Futures;
+import io.quorlite.jdbc.session.internal.remote.RecoveredOutcome;
 import io.quorlite.jdbc.session.internal.remote.SqlTransport;
 import io.quorlite.jdbc.session.internal.remote.SqlTransportException;
 import io.quorlite.replication.Replication;
@@ -8,6 +10,9 @@ import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The transport that sends an SQL session's messages to the current leader, where {@link LeaderSessions} hosts the
@@ -23,12 +28,19 @@ public final class LeaderSqlTransport implements SqlTransport {
     private final Replication replication;
     private final long memberId;
     private final int timeoutMillis;
+    private final Failover failover;
+    private final BooleanSupplier hasReceipts;
+    private volatile Failover.@Nullable TrackedCall call;
 
     /**
+     * @param hasReceipts whether all members support receipts
      * @param memberId this member's id
      * @param timeout the request timeout, which also limits the wait for a new leader
      */
-    public LeaderSqlTransport(Replication replication, long memberId, Duration timeout) {
+    public LeaderSqlTransport(
+            Replication replication, Failover failover, BooleanSupplier hasReceipts, long memberId, Duration timeout) {
+        this.failover = failover;
+        this.hasReceipts = hasReceipts;
         this.replication = replication;
         this.memberId = memberId;
         this.timeoutMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(2, timeout.toMillis()));
@@ -36,12 +48,42 @@ public final class LeaderSqlTransport implements SqlTransport {
 
     @Override
     public CompletableFuture<byte[]> send(byte[] message) {
+        return sendInTerm(0, message);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> sendCall(long callId, byte[] message) {
+        callEnded();
+        long term = hasReceipts.getAsBoolean() ? failover.term() : 0;
+        if (term != 0) {
+            call = failover.track(callId, term);
+        }
+        return sendInTerm(term, message);
+    }
+
+    @Override
+    public RecoveredOutcome recoverOutcome() {
+        Failover.TrackedCall lost = call;
+        return lost == null
+                ? new RecoveredOutcome.Unknown()
+                : lost.awaitOutcome(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+    }
+
+    @Override
+    public void callEnded() {
+        Failover.TrackedCall ended = call;
+        call = null;
+        if (ended != null) {
+            ended.end();
+        }
+    }
+
+    private CompletableFuture<byte[]> sendInTerm(long term, byte[] message) {
         if (isStopped()) {
             return CompletableFuture.failedFuture(new SqlTransportException(false, "this member is closed"));
         }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        replication
-                .askLeader(new ForwardedSqlRequest(memberId, message).encode())
+        failover.askSql(new ForwardedSqlRequest(memberId, term, message).encode())
                 .whenComplete((response, failure) -> {
                     if (failure == null) {
                         reply.complete(response);

@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's SQL session on any member. On the leader, everything runs locally. On a follower, reads outside a
  * read-write transaction run locally, and all else is forwarded to a session on the leader, which is opened on demand.
+ * The first call of a transaction is repeated after a leader change, because the client has seen nothing of it yet.
  */
 final class RoutingSession implements Session {
     private final Session local;
     private final Supplier<Session> leaders;
     private final BooleanSupplier leading;
     private final BooleanSupplier databaseClosed;
+    private final CallRepeater repeater;
+    private @Nullable Transaction justBegun; // the open transaction, until it runs its first statement
     private volatile @Nullable Session remote;
     private @Nullable Session lastWriter; // the session that ran the last write
     /**
@@ -49,7 +52,13 @@ final class RoutingSession implements Session {
      * @param leading whether this member is the leader
      * @param databaseClosed whether this member has closed the database, which is permanent
      */
-    RoutingSession(Session local, Supplier<Session> leaders, BooleanSupplier leading, BooleanSupplier databaseClosed) {
+    RoutingSession(
+            Session local,
+            Supplier<Session> leaders,
+            BooleanSupplier leading,
+            BooleanSupplier databaseClosed,
+            CallRepeater repeater) {
+        this.repeater = repeater;
         this.local = local;
         this.leaders = leaders;
         this.leading = leading;
@@ -86,6 +95,37 @@ final class RoutingSession implements Session {
 
     @Override
     public Results execute(Request request) throws SessionException {
+        boolean open = inTransaction();
+        Transaction begun = open ? justBegun : null;
+        justBegun = null;
+        if (open && begun == null) {
+            return executeOnce(request);
+        }
+        return repeater.run(
+                request.timeoutMillis(), () -> isMovable() && RoutingRules.isSelfContained(request), timeoutMillis -> {
+                    beginAgain(begun);
+                    return executeOnce(new Request(
+                            request.sql(),
+                            request.parameters(),
+                            request.pageRows(),
+                            timeoutMillis,
+                            request.transaction(),
+                            request.rowids()));
+                });
+    }
+
+    private boolean isMovable() {
+        return stateOwner() == null && !closed && !databaseClosed.getAsBoolean();
+    }
+
+    /** Restores a transaction without statements that a failed attempt has lost. */
+    private void beginAgain(@Nullable Transaction begun) throws SessionException {
+        if (begun != null && !inTransaction()) {
+            beginOnce(begun);
+        }
+    }
+
+    private Results executeOnce(Request request) throws SessionException {
         if (remote == null && leading.getAsBoolean()) { // fast path for the usual case
             return local.execute(request);
         }
@@ -93,7 +133,7 @@ final class RoutingSession implements Session {
         if (target != null) {
             return mapCursors(target, target.execute(request));
         }
-        if (isReading(request)) {
+        if (RoutingRules.isReading(request)) {
             Session reader = lastWriter != null && readsSessionState(request) ? lastWriter : local;
             return mapCursors(reader, reader.execute(withReadYourWrites(request)));
         }
@@ -105,11 +145,6 @@ final class RoutingSession implements Session {
         Results results = target.execute(withReadYourWrites(request));
         uploadingRemotely = target != local && request.sql().equals(ImportStatements.APPEND);
         return mapCursors(target, results);
-    }
-
-    private static boolean isReading(Request request) {
-        return request.transaction().readOnly()
-                || SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads);
     }
 
     /**
@@ -171,12 +206,25 @@ final class RoutingSession implements Session {
 
     @Override
     public Description describe(String sql) throws SessionException {
-        Session target = stateOwner();
-        return (target == null ? local : target).describe(sql);
+        boolean open = inTransaction();
+        Transaction begun = open ? justBegun : null;
+        return repeater.run(0, () -> (!open || begun != null) && isMovable(), timeoutMillis -> {
+            beginAgain(begun);
+            Session target = stateOwner();
+            return (target == null ? local : target).describe(sql);
+        });
     }
 
     @Override
     public void begin(Transaction transaction) throws SessionException {
+        boolean open = inTransaction();
+        justBegun = repeater.run(0, () -> !open && isMovable(), timeoutMillis -> {
+            beginOnce(transaction);
+            return transaction;
+        });
+    }
+
+    private void beginOnce(Transaction transaction) throws SessionException {
         Session target = stateOwner();
         if (target != null) {
             target.begin(transaction); // fails if a transaction is already open
@@ -215,6 +263,7 @@ final class RoutingSession implements Session {
     @Override
     public void cancel() {
         Session open = remote;
+        repeater.cancel();
         local.cancel();
         if (open != null) {
             open.cancel();

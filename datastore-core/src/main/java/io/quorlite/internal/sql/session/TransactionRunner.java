@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.WritePermit;
 import io.quorlite.internal.sql.statement.SqlReader;
 import io.quorlite.internal.sql.statement.SqlReaders;
 import io.quorlite.internal.sql.statement.SqlResult;
@@ -42,6 +43,7 @@ public final class TransactionRunner implements AutoCloseable {
     private @Nullable TransactionTranscript transcript; // null outside a transaction
     private @Nullable Savepoints savepoints; // set only if the transaction began with SAVEPOINT
     private OwnCommits ownCommits = OwnCommits.NONE;
+    private WritePermit permit = WritePermit.UNCONDITIONAL;
     private boolean readOnly;
     private boolean foreignKeysOff;
     private boolean guardDrops;
@@ -79,6 +81,12 @@ public final class TransactionRunner implements AutoCloseable {
     void setAccount(SessionMemory.Account charged) {
         account = charged;
         reads.setAccount(charged);
+    }
+
+    /** Subjects the session's writes to a permit, and returns the session. */
+    public TransactionRunner under(WritePermit writePermit) {
+        permit = writePermit;
+        return this;
     }
 
     /** Sets the task that ends this session's reads if they keep the WAL too large. The task must not block. */
@@ -380,14 +388,15 @@ public final class TransactionRunner implements AutoCloseable {
     private ScheduledTransaction newWrite(TransactionTranscript current, boolean immediate) {
         current.setGuardDrops(guardDrops);
         return leader.newTransaction(
-                current,
-                new ScheduledTransaction.Settings(
-                        connection,
-                        () -> waits.run(barrier::await),
-                        reads.sequence(),
-                        immediate,
-                        readOnly,
-                        foreignKeysOff));
+                        current,
+                        new ScheduledTransaction.Settings(
+                                connection,
+                                () -> waits.run(barrier::await),
+                                reads.sequence(),
+                                immediate,
+                                readOnly,
+                                foreignKeysOff))
+                .under(permit);
     }
 
     private List<SqlResult> runAutoCommit(String sql, StatementKind kind, List<List<SqlValue>> parameterSets)

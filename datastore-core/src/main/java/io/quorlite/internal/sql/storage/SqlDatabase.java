@@ -6,6 +6,7 @@ import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.WritePermit;
 import io.quorlite.internal.sql.common.WriteRejection;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.pages.PageScrub;
@@ -237,6 +238,13 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      */
     public Session open(ReadBarrier barrier, BooleanSupplier elected, ScheduledExecutorService timer)
             throws SessionException {
+        return open(barrier, elected, timer, WritePermit.UNCONDITIONAL);
+    }
+
+    /** Opens a session whose writes are subject to {@code permit}. */
+    public Session open(
+            ReadBarrier barrier, BooleanSupplier elected, ScheduledExecutorService timer, WritePermit permit)
+            throws SessionException {
         OpenDatabase taken;
         try {
             taken = acquire();
@@ -246,7 +254,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         }
         try {
             return LocalSession.open(
-                    limited -> session(taken, limited, elected),
+                    limited -> session(taken, limited, elected).under(permit),
                     barrier,
                     timer,
                     sessions,

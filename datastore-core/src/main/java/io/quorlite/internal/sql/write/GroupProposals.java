@@ -59,6 +59,10 @@ final class GroupProposals {
         this.failures = failures;
     }
 
+    long term() {
+        return term;
+    }
+
     /** Returns whether a group is sealed, and its outcome is not known yet. */
     boolean isPending() {
         return sealed != null;

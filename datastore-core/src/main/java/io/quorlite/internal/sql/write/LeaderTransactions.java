@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.internal.command.CommitReceipt;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.SqlFailure;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderTransactions {
     private static final Set<String> FREEING = Set.of("DELETE", "DROP", "VACUUM", "PRAGMA");
+    private static final SqlResult NO_ROWS = new SqlResult(null, 0, 0);
 
     private final WritableReplica replica;
     private final WriteScheduler scheduler;
@@ -135,7 +137,11 @@ public final class LeaderTransactions {
                 failure = e;
             }
             // As in SQLite, a single statement that fails halfway (OR FAIL) keeps its rows. A batch is atomic.
-            end(scheduled, transaction, failure == null || parameterSets.size() == 1);
+            end(
+                    scheduled,
+                    transaction,
+                    failure == null || parameterSets.size() == 1,
+                    failure == null && results.size() == 1 ? results.get(0) : null);
             return Optional.ofNullable(failure);
         });
         gate.awaitEnd(scheduled);
@@ -194,7 +200,7 @@ public final class LeaderTransactions {
     void end(ScheduledTransaction scheduled, boolean keep) throws SqlFailure {
         try {
             calls.run(scheduled, keep ? Call.COMMIT : Call.ROLLBACK, null, transaction -> {
-                end(scheduled, transaction, keep);
+                end(scheduled, transaction, keep, NO_ROWS);
                 return keep;
             });
         } catch (SqlFailure failure) {
@@ -322,7 +328,7 @@ public final class LeaderTransactions {
                         throw StatementRecorder.unsupported("importing pages");
                     }
                     transaction.replaceDatabase(replica.openImport(file, overwrite));
-                    end(scheduled, transaction, true);
+                    end(scheduled, transaction, true, NO_ROWS);
                     return true;
                 });
         gate.awaitEnd(scheduled);
@@ -342,7 +348,7 @@ public final class LeaderTransactions {
             scheduler.openGroup().makeExclusive();
             requireWriteAllowed(true, false);
             transaction.markChanged();
-            end(scheduled, transaction, true);
+            end(scheduled, transaction, true, NO_ROWS);
             return true;
         }));
         gate.awaitEnd(scheduled);
@@ -377,13 +383,24 @@ public final class LeaderTransactions {
         return SqlTokens.first(sql, 1).stream().anyMatch(verb -> FREEING.contains(verb.toUpperCase(Locale.ROOT)));
     }
 
-    private void end(ScheduledTransaction scheduled, LeaderTransaction transaction, boolean keep)
+    /** Ends a transaction. {@code result} belongs to the statement that ends it, and is null if that has no single result. */
+    private void end(
+            ScheduledTransaction scheduled, LeaderTransaction transaction, boolean keep, @Nullable SqlResult result)
             throws SQLException, SqlFailure {
         boolean commits = keep && !transaction.isRolledBack();
         if (commits) {
             transaction.flush();
             scheduler.openGroup().finish();
             scheduled.commitsIn(scheduler.openGroup());
+            long callId = scheduled.permit().callId();
+            if (callId != 0 && transaction.hasChanged()) {
+                scheduler
+                        .openGroup()
+                        .addReceipt(
+                                result == null || result.rows() != null
+                                        ? new CommitReceipt(callId, false, 0, 0)
+                                        : new CommitReceipt(callId, true, result.changes(), result.lastRowid()));
+            }
         } else {
             scheduler.openGroup().abandon();
         }

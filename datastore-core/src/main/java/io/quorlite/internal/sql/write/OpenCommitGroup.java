@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.command.CommitGroup;
+import io.quorlite.internal.command.CommitReceipt;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
@@ -44,6 +45,7 @@ public final class OpenCommitGroup {
     private final long timeMillis;
     private final boolean foreignKeysOff;
     private final List<LeaderTransaction> finished = new ArrayList<>();
+    private final List<CommitReceipt> receipts = new ArrayList<>();
     private boolean enforcesForeignKeys;
     private boolean exclusive;
     private long bytes;
@@ -202,6 +204,14 @@ public final class OpenCommitGroup {
         writer.release();
         finished.add(done);
         bytes += done.bytes();
+    }
+
+    void addReceipt(CommitReceipt receipt) {
+        receipts.add(receipt);
+    }
+
+    List<CommitReceipt> receipts() {
+        return List.copyOf(receipts);
     }
 
     /** Rolls back the current transaction. */

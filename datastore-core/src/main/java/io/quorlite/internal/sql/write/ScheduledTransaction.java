@@ -4,6 +4,7 @@ import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.WritePermit;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,7 @@ public final class ScheduledTransaction {
     /** Signalled when something that this transaction waits for may have changed. */
     final Condition wakeUp;
 
+    private WritePermit permit = WritePermit.UNCONDITIONAL;
     private State state = State.OPEN;
     private Basis basis;
     private Call call = Call.STATEMENT;
@@ -111,6 +113,16 @@ public final class ScheduledTransaction {
     /** Returns the values of {@code last_insert_rowid()} and {@code changes()} for the session's next transaction. */
     public SessionState sessionState() {
         return execution == null ? sessionState : execution.sessionState();
+    }
+
+    /** Subjects the transaction to its session's permit, and returns the transaction. Call it before the first call. */
+    public ScheduledTransaction under(WritePermit sessionPermit) {
+        permit = sessionPermit;
+        return this;
+    }
+
+    WritePermit permit() {
+        return permit;
     }
 
     /** Returns whether the transaction needs a commit group of its own. */

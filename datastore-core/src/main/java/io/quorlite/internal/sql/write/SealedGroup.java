@@ -9,6 +9,7 @@ import io.quorlite.internal.sql.pages.PageCapture;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -80,7 +81,14 @@ final class SealedGroup {
         PageChunk.Commit commit = pages.isDone()
                 ? new PageChunk.Commit(allPages, pages.changesSchema(), base, pages.checksum(), pages.pageCount())
                 : null;
-        return new PageChunk(group.database(), group.base().sequence() + 1, group.id(), chunks++, encoded, commit);
+        return new PageChunk(
+                group.database(),
+                group.base().sequence() + 1,
+                group.id(),
+                chunks++,
+                encoded,
+                commit,
+                commit == null || commitError != null ? List.of() : group.receipts());
     }
 
     /**

@@ -154,6 +154,9 @@ final class WriteState {
         if (scheduled.isCancelled()) {
             return SqlFailure.cancelled();
         }
+        if (queue.holder() != scheduled && !scheduled.permit().allowsLock(proposals.term())) {
+            return SqlFailure.leaderChanged();
+        }
         if (proposals.isPending()) {
             return Math.min(nanoClock.getAsLong() - sinceNanos, proposals.stalledNanos()) < STALL_NANOS_MAX
                     ? null
@@ -366,8 +369,8 @@ final class WriteState {
             return own;
         }
         // Fail the clients now: their group cannot commit, even if applying the other leader's group fails.
-        failOpenGroup(SqlFailure.conflict(
-                "the leader changed, and another leader's transaction committed first; retry the transaction"));
+        failOpenGroup(SqlFailure.conflict(SqlFailure.LEADER_CHANGED
+                + ", and another leader's transaction committed first; retry the transaction"));
         lastForeignSequence = last.sequence();
         proposals.forget();
         use.takeOver();

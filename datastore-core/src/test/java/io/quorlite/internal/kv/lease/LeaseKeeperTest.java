@@ -7,6 +7,7 @@ import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.datastore.ScriptedReplication;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.Proposal;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.read.AppliedBarriers;
 import io.quorlite.internal.kv.read.AppliedIndex;
@@ -30,7 +31,8 @@ class LeaseKeeperTest {
     private final AppliedIndex applied = new AppliedIndex(0, 1);
     private long nowMillis;
     private int clockReadsUntilRenewal; // 0 if no renewal is pending
-    private final Proposer proposer = new Proposer(replication, 77, Long.MAX_VALUE / 2, this::nowNanos);
+    private final Proposer proposer =
+            new Proposer(replication, new Failover(replication, () -> 0), 77, Long.MAX_VALUE / 2, this::nowNanos);
     private final LeaseKeeper keeper = new LeaseKeeper(
             replication,
             new AppliedBarriers(replication, applied, new LeaderRetries(Long.MAX_VALUE / 2, this::nowNanos)),
@@ -139,7 +141,8 @@ class LeaseKeeperTest {
         ScriptedReplication.Sent sent = replication.take();
         assertThat(sent.proposals())
                 .extracting(Proposal::command)
-                .containsExactly(new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(7, 0))));
+                .containsExactly(new Command.InTerm(
+                        TERM, new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(7, 0)))));
         table.checkpoint(7, 0);
         proposer.applied(TERM, sent.proposals(), List.of(new Outcome.LeasesCheckpointed(List.of())));
         assertThat(answer).isNotDone();
@@ -182,7 +185,8 @@ class LeaseKeeperTest {
         replication.takeBarrier().complete(0L);
         assertThat(proposed())
                 .last()
-                .isEqualTo(new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(7, 0))));
+                .isEqualTo(new Command.InTerm(
+                        TERM, new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(7, 0)))));
     }
 
     @Test

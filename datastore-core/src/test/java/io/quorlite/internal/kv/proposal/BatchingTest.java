@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.datastore.ScriptedReplication;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.Proposal;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.support.RequestLoop;
 import io.quorlite.mvcc.Bytes;
@@ -28,7 +29,8 @@ class BatchingTest {
             return quick;
         }
     };
-    private final Proposer proposer = new Proposer(replication, 77, TimeUnit.SECONDS.toNanos(5), () -> now);
+    private final Proposer proposer =
+            new Proposer(replication, new Failover(replication, () -> 0), 77, TimeUnit.SECONDS.toNanos(5), () -> now);
 
     private void commitQuickly(boolean quickly) {
         quick = quickly;

@@ -10,6 +10,7 @@ import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.command.RequestId;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
@@ -30,7 +31,8 @@ class ProposerTest {
 
     private final ScriptedReplication replication = new ScriptedReplication();
     private long now;
-    private final Proposer proposer = new Proposer(replication, ORIGIN, 1_000, () -> now);
+    private final Failover failover = new Failover(replication, () -> now);
+    private final Proposer proposer = new Proposer(replication, failover, ORIGIN, 1_000, () -> now);
 
     @Test
     void sendsImmediatelyWhenIdleAndBatchesWhenBusy() {
@@ -82,26 +84,55 @@ class ProposerTest {
     }
 
     @Test
-    void entryOfLaterTermFailsCommandsOfEarlierTerm() {
+    void repeatsLostCommandOnlyAfterEntryOfLaterTermAndBeforeNewerCommands() {
+        failover.leaderChanged(1, 3);
         CompletableFuture<Outcome> lost = propose(1);
-        replication.take().listener().sent(3);
-        CompletableFuture<Outcome> alive = propose(2);
-        replication.take().listener().sent(4);
+        ScriptedReplication.Sent first = replication.take();
+        first.listener().sent(3);
+        first.listener().unknown(reason(ReplicationException.Kind.LEADER_CHANGED));
+        failover.leaderChanged(2, 4);
+        proposer.leaderKnown();
+        propose(2);
+        assertThat(replication.sent).isEmpty();
 
         proposer.applied(4, List.of(), List.of());
 
-        assertThat(FailureKinds.kindOf(lost)).isEqualTo(Kind.LEADER_CHANGED);
-        assertThat(alive).isNotDone();
+        ScriptedReplication.Sent again = replication.take();
+        assertThat(again.proposals())
+                .extracting(proposal -> proposal.id().sequence())
+                .containsExactly(1L, 2L);
+        apply(again, 4);
+        assertThat(lost).isCompleted();
     }
 
     @Test
-    void failsCommandReportedAsSentInPastTerm() {
-        CompletableFuture<Outcome> lost = propose(1);
+    void repeatsCommandReportedAsSentInPastTermOnce() {
+        propose(1);
         proposer.applied(4, List.of(), List.of());
+        ScriptedReplication.Sent first = replication.take();
 
+        first.listener().sent(3);
+        proposer.leaderKnown();
+        first.listener().refused(reason(ReplicationException.Kind.NOT_LEADER));
+        proposer.leaderKnown();
+
+        assertThat(replication.sent).hasSize(1);
+    }
+
+    @Test
+    void repeatsNeitherLeadersDecisionNorCommandThatSnapshotMayContain() {
+        CompletableFuture<Outcome> skipped = propose(1);
+        replication.take().listener().sent(3);
+        proposer.failSentAsUnknown();
+        CompletableFuture<Outcome> expiry = proposer.proposeInTerm(new Command.LeaseRevoke(9), 3);
         replication.take().listener().sent(3);
 
-        assertThat(FailureKinds.kindOf(lost)).isEqualTo(Kind.LEADER_CHANGED);
+        proposer.applied(4, List.of(), List.of());
+        proposer.expire();
+
+        assertThat(FailureKinds.kindOf(skipped)).isEqualTo(Kind.OUTCOME_UNKNOWN);
+        assertThat(FailureKinds.kindOf(expiry)).isEqualTo(Kind.LEADER_CHANGED);
+        assertThat(replication.sent).isEmpty();
     }
 
     @Test
@@ -175,8 +206,8 @@ class ProposerTest {
         assertThat(FailureKinds.kindOf(propose(0))).isEqualTo(Kind.OVERLOADED);
 
         Op.Put huge = Op.Put.of(Bytes.utf8("key"), Bytes.wrap(new byte[replication.entryBytesMax()]));
-        assertThat(FailureKinds.kindOf(
-                        new Proposer(replication, ORIGIN, 1_000, () -> now).propose(new Command.Write(Txn.of(huge)))))
+        assertThat(FailureKinds.kindOf(new Proposer(replication, failover, ORIGIN, 1_000, () -> now)
+                        .propose(new Command.Write(Txn.of(huge)))))
                 .isEqualTo(Kind.REQUEST_TOO_LARGE);
     }
 
@@ -257,7 +288,7 @@ class ProposerTest {
             }
         };
         AtomicInteger clockReads = new AtomicInteger();
-        Proposer failing = new Proposer(poor, ORIGIN, 1_000, () -> {
+        Proposer failing = new Proposer(poor, failover, ORIGIN, 1_000, () -> {
             if (whileBatching && clockReads.incrementAndGet() == 2) { // the first read sets the deadline
                 throw new SimulatedOutOfMemory();
             }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.raft.transport.FaultyNetwork;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A cluster of {@link FaultyMember}s in this process. */
 final class FaultyCluster implements AutoCloseable {
@@ -48,6 +50,15 @@ final class FaultyCluster implements AutoCloseable {
             member.start();
         }
         members.forEach(FaultyMember::awaitWrite);
+    }
+
+    /** Waits until every member uses the features of this release. */
+    void awaitVersion() {
+        Polling.await(
+                "the cluster version",
+                () -> members.stream()
+                        .map(each -> DatastoreAccess.node(each.store()).version())
+                        .allMatch(version -> Stream.of(Feature.values()).allMatch(each -> each.isEnabled(version))));
     }
 
     Optional<FaultyMember> findLeader() {

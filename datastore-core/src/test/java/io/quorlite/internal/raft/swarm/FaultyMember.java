@@ -20,6 +20,8 @@ import io.quorlite.testing.Polling;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -92,6 +94,10 @@ final class FaultyMember {
 
     CompletableFuture<RangeResult> read(String key) {
         return store.range(Op.Range.of(KeyRange.single(Bytes.utf8(key))), ReadLevel.LINEARIZABLE);
+    }
+
+    Connection connect() throws SQLException {
+        return store.databases().dataSource("app").getConnection();
     }
 
     void awaitWrite() {

@@ -36,6 +36,7 @@ public final class FaultyNetwork implements AutoCloseable {
     private final Map<Long, PeerTransport> transports = new ConcurrentHashMap<>();
     private double faultRate;
     private int lostKind = -1;
+    private volatile int unansweredKind = -1;
 
     public FaultyNetwork(long seed) {
         random = new Random(seed);
@@ -61,6 +62,15 @@ public final class FaultyNetwork implements AutoCloseable {
         return lostKind == -1;
     }
 
+    /** Drops the responses to requests of {@code kind} that are sent from now on, until {@link #heal}. */
+    public void loseResponses(int kind) {
+        unansweredKind = kind;
+    }
+
+    boolean losesResponses(int kind) {
+        return kind == unansweredKind;
+    }
+
     void register(PeerTransport transport) {
         transports.put(transport.config().memberId(), transport);
     }
@@ -73,6 +83,7 @@ public final class FaultyNetwork implements AutoCloseable {
     public synchronized void heal() {
         cut.clear();
         faultRate = 0;
+        unansweredKind = -1;
     }
 
     synchronized Fate fateOfRequest(long from, long to, int kind) {

@@ -36,6 +36,9 @@ public final class FaultyTransport extends PeerTransport {
         Fate fate = network.fateOfRequest(self, memberId, kind);
         if (fate == Fate.IS_LOST) {
             network.after(timeoutNanos, () -> once.failed(timeout(memberId)));
+        } else if (network.losesResponses(kind)) {
+            super.call(memberId, kind, copy, timeoutNanos, NOBODY);
+            network.after(timeoutNanos, () -> once.failed(timeout(memberId)));
         } else if (fate == Fate.IS_LATE) {
             network.after(network.lateNanos(), () -> super.call(memberId, kind, copy, timeoutNanos, once));
         } else {

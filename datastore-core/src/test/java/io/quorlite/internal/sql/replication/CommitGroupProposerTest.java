@@ -9,6 +9,7 @@ import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.Proposal;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.ReplicationException;
@@ -23,7 +24,8 @@ class CommitGroupProposerTest {
 
     private final ScriptedReplication replication = new ScriptedReplication();
     private long now;
-    private final Proposer proposer = new Proposer(replication, 77, 1_000, () -> now);
+    private final Proposer proposer =
+            new Proposer(replication, new Failover(replication, () -> 0), 77, 1_000, () -> now);
     private final Queue<Runnable> undoing = new ArrayDeque<>();
     private final ScheduledSteps timer = new ScheduledSteps();
     private final CommitGroupProposer rounds = new CommitGroupProposer(proposer, undoing::add, timer);

@@ -2,6 +2,8 @@ package io.quorlite.internal.sql.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Session;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class ForwardedReadLevelTest {
     private static final Transaction SESSION = Transaction.DEFERRED.reads(ReadLevel.SESSION);
 
+    private final CallRepeater repeater = new CallRepeater(new Failover(new ScriptedReplication(), () -> 0), 0);
     private final List<ReadLevel> here = new ArrayList<>();
     private final List<ReadLevel> there = new ArrayList<>();
 
@@ -47,7 +50,7 @@ class ForwardedReadLevelTest {
     @Test
     void upgradesSessionReadLevelToLinearizableWhenForwarding() throws SessionException {
         try (RoutingSession session =
-                new RoutingSession(session(here), () -> session(there), () -> false, () -> false)) {
+                new RoutingSession(session(here), () -> session(there), () -> false, () -> false, repeater)) {
             session.execute(Request.of("SELECT 1").in(SESSION));
             assertThat(here).containsExactly(ReadLevel.SESSION);
             session.begin(SESSION);
@@ -61,7 +64,7 @@ class ForwardedReadLevelTest {
     void finishesAnUploadWhereItBeganAfterThisMemberBecomesTheLeader() throws SessionException {
         AtomicBoolean leading = new AtomicBoolean();
         try (RoutingSession session =
-                new RoutingSession(session(here), () -> session(there), leading::get, () -> false)) {
+                new RoutingSession(session(here), () -> session(there), leading::get, () -> false, repeater)) {
             session.execute(Request.of(ImportStatements.APPEND));
             leading.set(true);
             session.execute(Request.of(ImportStatements.APPEND));
@@ -76,7 +79,7 @@ class ForwardedReadLevelTest {
     @Test
     void keepsStaleReadLevelWhenForwarding() throws SessionException {
         try (RoutingSession session =
-                new RoutingSession(session(here), () -> session(there), () -> false, () -> false)) {
+                new RoutingSession(session(here), () -> session(there), () -> false, () -> false, repeater)) {
             session.begin(Transaction.DEFERRED.reads(ReadLevel.STALE));
             assertThat(there).containsExactly(ReadLevel.STALE);
         }

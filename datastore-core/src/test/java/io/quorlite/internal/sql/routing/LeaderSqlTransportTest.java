@@ -36,8 +36,15 @@ class LeaderSqlTransportTest {
         LoopbackCluster.get(store.databases().create("app"));
         String id = Long.toHexString(
                 Objects.requireNonNull(DatastoreAccess.database(store, "app")).id());
-        try (Session session =
-                new RemoteSession(new LeaderSqlTransport(replication, 1, Duration.ofSeconds(5)), id, false)) {
+        try (Session session = new RemoteSession(
+                new LeaderSqlTransport(
+                        replication,
+                        DatastoreAccess.node(store).log().failover(),
+                        () -> true,
+                        1,
+                        Duration.ofSeconds(5)),
+                id,
+                false)) {
             session.execute(Request.of("CREATE TABLE t(a)"));
             session.begin(Transaction.DEFERRED);
             session.execute(Request.of("INSERT INTO t VALUES (1)"));

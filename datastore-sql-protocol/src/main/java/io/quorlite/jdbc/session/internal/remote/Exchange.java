@@ -80,7 +80,10 @@ final class Exchange {
      */
     private @Nullable Reply reply(byte[] message) throws SqlTransportException {
         try {
-            Reply reply = Reply.decode(await(transport.send(message)));
+            Reply reply = Reply.decode(await(
+                    mayHaveArrived
+                            ? transport.send(message)
+                            : transport.sendCall(RemoteRequest.callId(session, number), message)));
             failing = false;
             return reply;
         } catch (SqlTransportException e) {

@@ -3,7 +3,6 @@ package io.quorlite.jdbc.session.internal.remote;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.internal.ByteReader;
 import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.jdbc.session.internal.TooLongException;
@@ -104,7 +103,7 @@ final class HostedSession {
         }
         CompletableFuture<byte[]> done = new CompletableFuture<>();
         try {
-            calls.execute(() -> run(request.call(), done));
+            calls.execute(() -> run(request, done));
         } catch (RejectedExecutionException e) {
             throw new SessionException(Condition.UNREACHABLE, "this member is shutting down; retry on another member");
         }
@@ -163,7 +162,7 @@ final class HostedSession {
         return reply;
     }
 
-    private void run(ByteReader call, CompletableFuture<byte[]> done) {
+    private void run(RemoteRequest call, CompletableFuture<byte[]> done) {
         byte[] told;
         synchronized (sessionLock) {
             told = responseTo(call);
@@ -182,10 +181,10 @@ final class HostedSession {
         done.complete(told);
     }
 
-    private byte[] responseTo(ByteReader message) {
+    private byte[] responseTo(RemoteRequest request) {
         try {
             ByteWriter out = new ByteWriter(RESPONSE_BYTES_MAX).octet(0);
-            execute(SessionCall.decode(message), out);
+            execute(RemoteRequest.callId(request.session(), request.number()), SessionCall.decode(request.call()), out);
             return finished(out, 0);
         } catch (SessionException e) {
             return failed(e);
@@ -214,10 +213,13 @@ final class HostedSession {
         return out.toBytes();
     }
 
-    private void execute(SessionCall call, ByteWriter out) throws SessionException {
+    private void execute(long callId, SessionCall call, ByteWriter out) throws SessionException {
         Session known = session;
         Session open = known == null ? open() : known;
         session = open;
+        if (open instanceof CallObserver observer) {
+            observer.callBegins(callId);
+        }
         call.discarded().forEach(open::discard);
         if (call.begin() != null) {
             open.begin(call.begin());

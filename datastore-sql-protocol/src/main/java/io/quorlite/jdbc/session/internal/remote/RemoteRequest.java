@@ -42,6 +42,11 @@ record RemoteRequest(
         DISCARD
     }
 
+    /** Returns an id of a call that is unique across sessions, because their ids are random. Never returns 0. */
+    static long callId(long session, long number) {
+        return ((session + number) << 1) | 1;
+    }
+
     private static ByteWriter head(Kind kind, long session, long number) {
         return new ByteWriter(Integer.MAX_VALUE - Long.BYTES)
                 .octet(FORMAT)

@@ -11,7 +11,9 @@ import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.jdbc.session.internal.RequestEffects;
+import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.TooLongException;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Commit;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Describe;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client side of an SQL session that runs on a server ({@link SessionHost}). A call that may have reached the
  * server is never resent. If a call's response is lost and the call may have committed, the outcome is reported as
- * unknown; otherwise the loss is reported as a conflict, which is safe to retry. If the server drops the session
+ * unknown, unless the transport can recover it; otherwise the loss is reported as a conflict, which is safe to retry. If the server drops the session
  * outside a transaction, the client reopens the session automatically, unless the session had TEMP objects or changed settings.
  *
  * <p>If the transport has closed permanently, a retry cannot succeed. The session then closes itself and reports
@@ -134,12 +136,47 @@ public final class RemoteSession implements Session {
         } catch (SqlTransportException e) {
             boolean late = networkTimeoutApplies
                     && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(networkLimitMillis);
-            throw late || hasConnectionState || transport.isClosed() ? closeAfter(step, e) : lost(step, e);
+            if (late || hasConnectionState || transport.isClosed()) {
+                throw closeAfter(step, e);
+            }
+            return decoder.apply(recover(step, e));
         } catch (MalformedMessageException e) {
             SqlTransportException failure =
                     new SqlTransportException(true, "malformed response from the database: " + e.getMessage());
             throw hasConnectionState ? closeAfter(step, failure) : lost(step, failure);
+        } finally {
+            transport.callEnded();
         }
+    }
+
+    /** Rebuilds the lost response of a call that is known to have committed, and otherwise throws the call's error. */
+    private ByteReader recover(Step step, SqlTransportException failure) throws SessionException {
+        SessionException lost = lost(step, failure);
+        if (!lost.is(Condition.OUTCOME_UNKNOWN)) {
+            throw lost;
+        }
+        RecoveredOutcome outcome = transport.recoverOutcome();
+        if (outcome instanceof RecoveredOutcome.NotCommitted) {
+            throw notCommitted(failure);
+        }
+        if (!(outcome instanceof RecoveredOutcome.Committed committed)) {
+            throw lost;
+        }
+        ByteWriter response = new ByteWriter(Reply.PART_BYTES);
+        if (step instanceof Execute execute) {
+            List<SqlText> texts = SqlText.split(execute.request().sql());
+            if (texts.size() != 1 || execute.request().parameters().size() != 1) {
+                throw lost; // the results of the other statements are lost
+            }
+            Long rowid = texts.get(0).inserts() && committed.changes() > 0 ? committed.lastRowid() : null;
+            SessionResponse.write(response, new Results(List.of(new Result(null, committed.changes(), rowid))));
+        }
+        return new ByteReader(response.toBytes(), MalformedMessageException::undecodable);
+    }
+
+    private static SessionException notCommitted(SqlTransportException failure) {
+        return new SessionException(
+                Condition.CONFLICT, failure.getMessage() + "; nothing was committed, and it is safe to retry");
     }
 
     private int networkTimeoutMillis(Step step) {
@@ -275,8 +312,7 @@ public final class RemoteSession implements Session {
                             + "; the outcome is unknown: the request may have been committed, or may still be committed later");
         }
         return open || failure.mayHaveArrived()
-                ? new SessionException(
-                        Condition.CONFLICT, failure.getMessage() + "; nothing was committed, and it is safe to retry")
+                ? notCommitted(failure)
                 : new SessionException(Condition.UNREACHABLE, failure.getMessage());
     }
 
@@ -314,7 +350,9 @@ public final class RemoteSession implements Session {
         Transaction first = pendingBegin != null ? pendingBegin : inTransaction ? null : request.transaction();
         Results results = call(new Execute(request), 0, SessionResponse::results);
         hostMayHaveChanged = hostMayHaveChanged && (first == null || !RequestEffects.provesUpToDate(request, first));
-        lastWrite.recordSucceeded(request, results);
+        if (calls > 0) { // otherwise the results were recovered, and the session that ran the write is gone
+            lastWrite.recordSucceeded(request, results);
+        }
         return new Results(results.all().stream().map(this::withClientCursorId).toList());
     }
 

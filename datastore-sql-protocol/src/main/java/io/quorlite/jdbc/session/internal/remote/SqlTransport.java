@@ -7,7 +7,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The client's transport to a {@link SessionHost}, the server for remote SQL sessions. It delivers each message at most
- * once and returns the reply. Thread-safe; only {@link #await} blocks.
+ * once and returns the reply. Thread-safe; only {@link #await} and {@link #recoverOutcome} block.
  */
 public interface SqlTransport extends AutoCloseable {
     /**
@@ -15,6 +15,19 @@ public interface SqlTransport extends AutoCloseable {
      * {@link SqlTransportException}.
      */
     CompletableFuture<byte[]> send(byte[] message);
+
+    /** Sends the message that starts a call. It is sent again only if no earlier copy can have arrived. */
+    default CompletableFuture<byte[]> sendCall(long callId, byte[] message) {
+        return send(message);
+    }
+
+    /** Determines the outcome of the last call after its response was lost. May block. */
+    default RecoveredOutcome recoverOutcome() {
+        return new RecoveredOutcome.Unknown();
+    }
+
+    /** Reports that the outcome of the last call is no longer needed. */
+    default void callEnded() {}
 
     /**
      * Waits for a reply that {@link #send} has returned. A transport without its own thread reads the reply here.

@@ -1,0 +1,193 @@
+package io.quorlite.internal.sql.routing;
+
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.WritePermit;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Page;
+import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Results;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.remote.CallObserver;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session on this member's replica that takes part in a {@link WriteDrain}. During a drain, the first call of a
+ * read-write transaction fails unless it already has the write lock, and {@link RoutingSession} repeats it at the next
+ * leader. A transaction that has returned a result may finish.
+ */
+final class DrainableSession implements Session, CallObserver {
+    /** Opens the underlying session. */
+    interface Opener {
+        Session open(WritePermit permit) throws SessionException;
+    }
+
+    /**
+     * The conditions of the sessions that one follower forwards.
+     *
+     * @param term the only term in which the sessions may write; afterwards the follower may have repeated a call
+     * @param receipts whether the follower relies on receipts
+     */
+    record Origin(long term, BooleanSupplier receipts) {}
+
+    private final WriteDrain drain;
+    private final @Nullable Origin origin;
+    private final Session session;
+    private final AtomicBoolean counted = new AtomicBoolean();
+    private boolean justBegun; // whether the open transaction has run no statement
+    private volatile @Nullable BooleanSupplier movable; // whether the running call may leave the queue; null if not
+    private volatile long callId;
+
+    /** Opens a session. {@code origin} is null for this member's own clients. */
+    DrainableSession(WriteDrain drain, @Nullable Origin origin, Opener opener) throws SessionException {
+        this.drain = drain;
+        this.origin = origin;
+        this.session = opener.open(new Permit());
+    }
+
+    private final class Permit implements WritePermit {
+        @Override
+        public boolean allowsLock(long term) {
+            BooleanSupplier call = movable;
+            return (origin == null || origin.term() == term)
+                    && !(drain.isDraining() && call != null && call.getAsBoolean());
+        }
+
+        @Override
+        public long callId() {
+            return origin != null && origin.receipts().getAsBoolean() ? callId : 0;
+        }
+    }
+
+    @Override
+    public void callBegins(long id) {
+        callId = id;
+    }
+
+    @Override
+    public Results execute(Request request) throws SessionException {
+        try {
+            boolean starts = !session.inTransaction() && !RoutingRules.isReading(request);
+            if (starts) {
+                enter(() -> RoutingRules.isSelfContained(request));
+            }
+            if ((starts || (justBegun && session.inTransaction())) && !session.hasConnectionState()) {
+                movable = () -> RoutingRules.isSelfContained(request) && !RoutingRules.spansTransactions(request);
+            }
+            return session.execute(request);
+        } finally {
+            justBegun = false;
+            callEnded();
+        }
+    }
+
+    @Override
+    public void begin(Transaction transaction) throws SessionException {
+        try {
+            if (!transaction.readOnly() && !session.inTransaction()) {
+                enter(() -> true);
+                movable = session.hasConnectionState() ? null : () -> true;
+            }
+            session.begin(transaction);
+            justBegun = true;
+        } finally {
+            callEnded();
+        }
+    }
+
+    private void enter(BooleanSupplier repeatable) throws SessionException {
+        if (counted.compareAndSet(false, true)) {
+            drain.enter();
+        }
+        if (drain.isDraining() && !session.hasConnectionState() && repeatable.getAsBoolean()) {
+            throw new SessionException(
+                    Condition.CONFLICT, SqlFailure.leaderChanged().getMessage());
+        }
+    }
+
+    private void callEnded() {
+        movable = null;
+        if (!session.inTransaction() && counted.compareAndSet(true, false)) {
+            drain.leave();
+        }
+    }
+
+    @Override
+    public void commit() throws SessionException {
+        try {
+            session.commit();
+        } finally {
+            callEnded();
+        }
+    }
+
+    @Override
+    public void rollback() throws SessionException {
+        try {
+            session.rollback();
+        } finally {
+            callEnded();
+        }
+    }
+
+    @Override
+    public Description describe(String sql) throws SessionException {
+        try {
+            return session.describe(sql);
+        } finally {
+            callEnded();
+        }
+    }
+
+    @Override
+    public Page fetch(long cursor, int rows) throws SessionException {
+        try {
+            return session.fetch(cursor, rows);
+        } finally {
+            callEnded();
+        }
+    }
+
+    @Override
+    public void discard(long cursor) {
+        session.discard(cursor);
+    }
+
+    @Override
+    public boolean inTransaction() {
+        return session.inTransaction();
+    }
+
+    @Override
+    public void cancel() {
+        session.cancel();
+    }
+
+    @Override
+    public boolean answers(int timeoutMillis) {
+        return session.answers(timeoutMillis);
+    }
+
+    @Override
+    public boolean gaveUp() {
+        return session.gaveUp();
+    }
+
+    @Override
+    public boolean hasConnectionState() {
+        return session.hasConnectionState();
+    }
+
+    @Override
+    public void close() {
+        try {
+            session.close();
+        } finally {
+            callEnded();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.quorlite.internal.kv.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.remote.RecoveredOutcome;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class FailoverTest {
+    private long now;
+    private final Failover failover = new Failover(new ScriptedReplication(), () -> now);
+
+    @Test
+    void abandonsRequestsOnlyForAnotherLeader() {
+        failover.leaderChanged(1, 3);
+        CompletableFuture<byte[]> renewal = failover.ask(new byte[0]);
+        CompletableFuture<byte[]> sql = failover.askSql(new byte[0]);
+        failover.leaderChanged(0, 4);
+        failover.tick();
+        assertThat(renewal).isNotDone();
+
+        failover.leaderChanged(2, 4);
+        failover.tick();
+        assertThat(renewal).isCompletedExceptionally();
+        assertThat(sql).isNotDone();
+
+        now = Failover.SQL_GRACE_NANOS;
+        failover.tick();
+        assertThat(sql).isCompletedExceptionally();
+    }
+
+    @Test
+    void missingReceiptProvesFailureOnlyAfterEntryOfLaterTerm() {
+        Failover.TrackedCall call = failover.track(5, 3);
+        failover.leaderChanged(2, 4);
+        failover.applied(3);
+        assertThat(call.awaitOutcome(0)).isEqualTo(new RecoveredOutcome.Unknown());
+
+        failover.applied(4);
+        assertThat(call.awaitOutcome(0)).isEqualTo(new RecoveredOutcome.NotCommitted());
+    }
+
+    @Test
+    void missingReceiptProvesNothingAfterSnapshot() {
+        Failover.TrackedCall call = failover.track(5, 3);
+        failover.entriesSkipped();
+        failover.applied(4);
+
+        assertThat(call.awaitOutcome(0)).isEqualTo(new RecoveredOutcome.Unknown());
+    }
+
+    @Test
+    void repeatsNeitherUnknownOutcomeNorOrdinaryConflict() {
+        failover.leaderChanged(2, 4);
+
+        assertThat(failover.mayRepeat(new SessionException(Condition.OUTCOME_UNKNOWN, "the leader changed"), 3))
+                .isFalse();
+        assertThat(failover.mayRepeat(new SessionException(Condition.CONFLICT, "lock timeout"), 4))
+                .isFalse();
+        assertThat(failover.mayRepeat(new SessionException(Condition.CONFLICT, "the leader changed"), 4))
+                .isTrue();
+    }
+}
