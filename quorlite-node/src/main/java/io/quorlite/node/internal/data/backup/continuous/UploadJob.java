@@ -5,7 +5,7 @@ import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
@@ -18,7 +18,7 @@ final class UploadJob {
     private static final Logger log = Loggers.getLogger(UploadJob.class);
     private static final int PROBLEM_CHARS_MAX = 500;
 
-    private final ExecutorService threads;
+    private final Executor threads;
     private final Runnable finished;
     private final IntFunction<Duration> backoff;
     private final UploadState.Task task;
@@ -38,12 +38,7 @@ final class UploadJob {
      * @param finished runs after each upload
      * @param backoff gives the pause after a number of consecutive failures
      */
-    UploadJob(
-            UploadState.Task task,
-            String name,
-            ExecutorService threads,
-            Runnable finished,
-            IntFunction<Duration> backoff) {
+    UploadJob(UploadState.Task task, String name, Executor threads, Runnable finished, IntFunction<Duration> backoff) {
         this.threads = threads;
         this.finished = finished;
         this.backoff = backoff;
@@ -115,7 +110,8 @@ final class UploadJob {
             succeeded = false;
             failures++;
             failureNanos = nanos;
-            return state.withFailure(task, report(e));
+            // the job for segments begins the new timeline, after which the other jobs work again
+            return e.getCause() instanceof TimelineClaim.ForkException ? state : state.withFailure(task, report(e));
         }
     }
 
