@@ -73,6 +73,7 @@ public record ContinuousStatus(
             return null;
         }
         Progress progress = state.progress();
+        int timeline = progress == null ? 0 : progress.knownUpkeep().timeline();
         long pendingSince = state.pendingSinceMillis();
         SharedSettings settings = SharedSettings.of(records.get(SharedSettings.RECORD));
         return new ContinuousStatus(
@@ -87,14 +88,14 @@ public record ContinuousStatus(
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(null),
-                progress == null ? 0 : progress.knownUpkeep().timeline(),
+                timeline,
                 settings.values(),
                 records.list(NodeCheck.RECORDS).stream()
                         .flatMap(stored -> RecordJson.readIfPossible(Optional.of(stored), NodeProblem.class).stream())
                         .sorted(Comparator.comparing(NodeProblem::node))
                         .toList(),
                 drill(
-                        DrillState.of(records.get(DrillState.RECORD), holder.target()),
+                        DrillState.of(records.get(DrillState.RECORD), holder.target(), timeline),
                         settings.text(SettingKey.BACKUP_CONTINUOUS_DRILL)),
                 ForkWatch.problem(records, progress));
     }

@@ -79,6 +79,7 @@ public final class RestoreDrill {
     private final ExecutorService threads;
     private final Semaphore idle = new Semaphore(1);
     private long seenVersion = -1;
+    private int seenTimeline;
     private long startedSteadyMillis;
 
     RestoreDrill(BackupContext context, ForkWatch forks, ExecutorService threads) {
@@ -98,13 +99,14 @@ public final class RestoreDrill {
         DrillState state = state(stored);
         long version = stored.map(SystemRecord::version).orElse(0L);
         long steady = context.clock().steadyMillis();
-        if (version != seenVersion) {
+        if (version != seenVersion || state.timeline() != seenTimeline) {
             // use the wall clock for the last drill's age only at startup; otherwise clock skew between members could
             // trigger one drill after another
             boolean live = seenVersion >= 0 && state.startedMillis() != 0;
             startedSteadyMillis =
                     steady - (live ? 0 : Math.max(0, context.clock().millis() - state.startedMillis()));
             seenVersion = version;
+            seenTimeline = state.timeline();
         }
         long pause = state.provenMillis() == state.startedMillis()
                 ? interval.toMillis()
@@ -185,7 +187,8 @@ public final class RestoreDrill {
     }
 
     private DrillState state(Optional<SystemRecord> stored) {
-        return DrillState.of(stored, context.target().location(""));
+        return DrillState.of(
+                stored, context.target().location(""), progress().knownUpkeep().timeline());
     }
 
     /**

@@ -70,6 +70,22 @@ class RestoreDrillTest {
     }
 
     @Test
+    void newTimelineForgetsTheOldDrillAndIsDrilledAtOnce() throws Exception {
+        uploads.drill = Duration.ofHours(1);
+        start();
+        await("the first drill", () -> drill().proven() != null);
+        write("second");
+        uploads.stop("n1");
+        uploads.continues = Objects.requireNonNull(UploadState.of(store.system().get(UploadState.RECORD)))
+                .history();
+        uploads.start("n1", store);
+
+        await(
+                "a drill of timeline 2",
+                () -> uploads.status(store).timeline() == 2 && drill().revision() == store.revision());
+    }
+
+    @Test
     void doesNotStartWithoutFreeDiskSpace() throws Exception {
         start();
         uploads.stop("n1");
