@@ -47,9 +47,9 @@ public final class StopAdvice {
         return new AgentException(
                 ExitCode.CONFLICT,
                 "CLUSTER_OVER",
-                failure.getMessage() + ". Get a token: " + Suggestion.on(failure.successor(), "add-node")
+                failure.messageWith("get a token: " + Suggestion.on(failure.successor(), "add-node")
                         + "; then run on this host: node-agent join --reset <token>"
-                        + Suggestion.dataDir(folder.root()),
+                        + Suggestion.dataDir(folder.root())),
                 "");
     }
 }

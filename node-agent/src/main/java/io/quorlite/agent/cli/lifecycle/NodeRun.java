@@ -27,6 +27,7 @@ import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,9 @@ public record NodeRun(
         } catch (IOException | AgentException | StartRefusedException | IllegalArgumentException e) {
             String advice = new LastGoodConfig(new DataFolder(directory)).advice();
             AgentException error = StartErrors.translate(e);
-            if (advice.isEmpty() || error.exitCode() == ExitCode.CORRUPTION) {
+            boolean causedByData = error.exitCode() == ExitCode.CORRUPTION
+                    || Set.of("DATA_LOST", "CLUSTER_OVER").contains(error.code());
+            if (advice.isEmpty() || causedByData) {
                 throw e;
             }
             throw new AgentException(error.exitCode(), error.code(), error.text(), advice);

@@ -7,15 +7,29 @@ import java.nio.file.Path;
 public final class ClusterReplacedException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final String problem;
+    private final String alternative;
     private final String successor;
 
     ClusterReplacedException(String clusterId, SplitBrainCheck.Successor successor, Path marker) {
-        super("Cluster " + clusterId + " was replaced: 'recover force-single' turned " + successor.name()
-                + " (" + successor.address() + ") into the new cluster " + successor.clusterId()
-                + ". This node will not run with the old cluster's data, which is left unchanged. To keep the old cluster, stop "
-                + successor.name() + " permanently and delete " + marker
-                + "; otherwise join the new cluster with an empty directory");
-        this.successor = successor.name();
+        this(
+                "Cluster " + clusterId + " was replaced: 'recover force-single' turned " + successor.name()
+                        + " (" + successor.address() + ") into the new cluster " + successor.clusterId()
+                        + ". This node will not run with the old cluster's data, which is left unchanged. To join the new cluster, ",
+                ". To keep the old cluster instead, stop " + successor.name() + " permanently and delete " + marker,
+                successor.name());
+    }
+
+    private ClusterReplacedException(String problem, String alternative, String successor) {
+        super(problem + "move the directory aside, and start as a new member" + alternative);
+        this.problem = problem;
+        this.alternative = alternative;
+        this.successor = successor;
+    }
+
+    /** Returns the message with a host's own steps for joining the new cluster. */
+    public String messageWith(String joinSteps) {
+        return problem + joinSteps + alternative;
     }
 
     /** Returns the name of the member that has formed the new cluster. */

@@ -48,12 +48,15 @@ class LostDataTest {
             String backup = cluster.folder().resolve("backup.db").toString();
             EtcdClients.put(node.channel(), "key", "value");
             node.ok("backup", "create", "-f", backup);
+            node.ok("config", "set", "log.level=warn");
             node.kill();
             for (String file : List.of("db", "raft", "identity")) {
                 FileTrees.delete(node.directory().resolve(file));
             }
 
-            assertThat(node.exits(AgentNode.REFUSED, "start").all()).contains("has lost its data", "restore BACKUP");
+            assertThat(node.exits(AgentNode.REFUSED, "start").all())
+                    .contains("has lost its data", "restore BACKUP")
+                    .doesNotContain("last-good");
             node.ok("restore", backup, "--yes", "--no-start");
             node.ok("recover", "inspect");
 
