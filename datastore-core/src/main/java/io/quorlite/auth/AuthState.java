@@ -157,12 +157,6 @@ public final class AuthState {
         return user != null && user.changed() <= caller.since() && state.since() <= caller.since();
     }
 
-    /** Returns whether the caller's user was deleted and created again after the login. */
-    public boolean isRecreated(Caller.User caller) {
-        User user = users.get(caller.name());
-        return user != null && user.created() > caller.since();
-    }
-
     private Rights rights(User user) {
         Rights known = merged.get(user.name());
         if (known != null) {

@@ -105,7 +105,7 @@ public final class StoreClient {
                 sink,
                 inlet -> caller instanceof Caller.Host
                         ? node.hub().open(inlet)
-                        : node.hub().open(inlet, new CallerWatches(caller, node.state()::auth)));
+                        : node.hub().open(inlet, new CallerWatches(caller, node.state()::auth, node.state()::records)));
     }
 
     public CompletableFuture<LeaseStatus> grantLease(long id, long ttlSeconds) {

@@ -111,6 +111,7 @@ public final class ApplyBatch implements StoreState.Batch {
         store.commit(entry.index(), entry.term(), machine.stateHash(), () -> {
             metrics.committed(System.nanoTime() - begunNanos);
             if (machine.publishAuth()) {
+                machine.records().publish(); // a watch checks its user's record too
                 hub.rightsChanged(); // cancel unauthorized watches before the events are published
             }
             events.publish(hub);

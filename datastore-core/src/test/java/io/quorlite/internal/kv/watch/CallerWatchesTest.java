@@ -6,17 +6,22 @@ import io.quorlite.auth.AuthChange;
 import io.quorlite.auth.AuthException;
 import io.quorlite.auth.AuthState;
 import io.quorlite.auth.Caller;
+import io.quorlite.internal.system.SystemTable;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CallerWatchesTest {
     private AuthState auth = AuthState.NONE;
+    private final SystemTable records = SystemTable.of(List.of());
 
     private void apply(AuthChange... changes) {
         for (AuthChange change : changes) {
             for (SystemTxn.Change one : change.on(auth).orElseThrow().changes()) {
+                records.change(one);
+                records.publish();
                 auth = one.value() == null
                         ? auth.without(one.name())
                         : auth.with(new SystemRecord(one.name(), one.value(), 1));
@@ -32,7 +37,7 @@ class CallerWatchesTest {
                 AuthChange.grantRole("root", "root"),
                 AuthChange.addUser("alice", "b"),
                 AuthChange.enable());
-        CallerWatches watches = new CallerWatches(new Caller.User("alice", auth.revision()), () -> auth);
+        CallerWatches watches = new CallerWatches(new Caller.User("alice", auth.revision()), () -> auth, () -> records);
 
         apply(AuthChange.changePassword("alice", "c"), AuthChange.grantRole("alice", "root"));
         assertThat(watches.end()).isNull();
