@@ -96,16 +96,7 @@ public final class Datastore implements AutoCloseable {
         this.logins = new Logins(
                 node.state()::auth, node.records(), node.version(), node.log().proposer(), node.tokens(), callbacks);
         this.databases = new Databases(node.sql(), callbacks);
-        this.memberOrders = new MemberOrders(
-                node.replication(),
-                node.log().failover(),
-                node.records(),
-                node.group().expected(),
-                node.group().retries(),
-                node.identity().networked(),
-                peersUseTls,
-                node::terminated,
-                callbacks);
+        this.memberOrders = MemberOrders.of(node, peersUseTls, callbacks);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.membership.ExpectedMembers;
 import io.quorlite.internal.membership.group.MembershipRequest;
 import io.quorlite.internal.membership.group.MembershipRequest.Verb;
+import io.quorlite.internal.node.MemberNode;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.replication.Member;
@@ -76,6 +77,19 @@ public final class MemberOrders {
         this.networked = networked;
         this.secured = secured;
         this.terminated = terminated;
+    }
+
+    static MemberOrders of(MemberNode node, boolean secured, Callbacks callbacks) {
+        return new MemberOrders(
+                node.replication(),
+                node.log().failover(),
+                node.records(),
+                node.group().expected(),
+                node.group().retries(),
+                node.identity().networked(),
+                secured,
+                node::terminated,
+                callbacks);
     }
 
     /** Returns whether members use TLS between each other. */
