@@ -1,5 +1,8 @@
 package io.quorlite.server.internal.grpc;
 
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether this JVM may use BoringSSL, which ignores the JDK's TLS settings and is linked against glibc. Does not load the library. */
+/** Decides whether this JVM may use BoringSSL, which ignores the JDK's TLS settings and is linked against glibc. The decision does not load the library. */
 public final class NativeTlsPolicy {
     /** The entries of the JDKs' default policies. None restricts TLS 1.2 or 1.3 with ECDHE and P-256 certificates. */
     private static final Pattern HARMLESS = Pattern.compile(
@@ -28,6 +31,13 @@ public final class NativeTlsPolicy {
     /** Returns why this JVM must use the JDK's TLS, or null if it may use BoringSSL. */
     public static @Nullable String obstacle() {
         return obstacle(Path.of("/proc/self/maps"));
+    }
+
+    /** Returns a builder for the TLS of a gRPC client, which uses BoringSSL only if this JVM may. */
+    public static SslContextBuilder clientContext() {
+        return obstacle() == null
+                ? GrpcSslContexts.forClient()
+                : GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
     }
 
     static @Nullable String obstacle(Path memoryMap) {

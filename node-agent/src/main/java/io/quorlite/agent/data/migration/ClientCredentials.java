@@ -1,9 +1,7 @@
 package io.quorlite.agent.data.migration;
 
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -45,9 +43,7 @@ public record ClientCredentials(
                             + option + "key");
         }
         try {
-            SslContextBuilder context = NativeTlsPolicy.obstacle() == null
-                    ? GrpcSslContexts.forClient()
-                    : GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+            SslContextBuilder context = NativeTlsPolicy.clientContext();
             context.trustManager(Pem.certificates(TextFile.read(authority)));
             if (certificate != null && key != null) {
                 context.keyManager(Pem.privateKey(TextFile.read(key)), Pem.certificates(TextFile.read(certificate)));

@@ -4,10 +4,11 @@ import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.StatusRuntimeException;
-import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
+import io.quorlite.server.internal.grpc.NativeTlsPolicy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -179,12 +180,12 @@ public final class TrainingWorkload {
     private static LoadGenerator connect(int port, @Nullable Path pki, Duration timeout) throws IOException {
         ChannelCredentials credentials = pki == null
                 ? InsecureChannelCredentials.create()
-                : TlsChannelCredentials.newBuilder()
+                : NettySslContextChannelCredentials.create(NativeTlsPolicy.clientContext()
                         .trustManager(pki.resolve("ca.crt").toFile())
                         .keyManager(
                                 pki.resolve("client.crt").toFile(),
                                 pki.resolve("client.key").toFile())
-                        .build();
+                        .build());
         return new LoadGenerator(HOST + ":" + port, credentials, timeout);
     }
 
