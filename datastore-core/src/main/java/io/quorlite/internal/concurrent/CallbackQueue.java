@@ -28,6 +28,9 @@ final class CallbackQueue implements Executor {
     /** The consecutive checks that must find a callback blocked before it is overtaken. One check may hit a log write or a class load. */
     private static final int BLOCKED_CHECKS_MIN = 3;
 
+    /** The consecutive checks that must each find another callback waiting before such short waits count as blocking. */
+    private static final int WAITING_TASKS_MIN = 5;
+
     private static final long CHECK_MILLIS = 10;
     private static final long OVERDUE_CHECK_MILLIS = 1;
     private static final int THREADS_MAX = 1_024;
@@ -56,6 +59,7 @@ final class CallbackQueue implements Executor {
     /** A clock that runs only while the taker is blocked. The checks advance it, so a pause of the JVM does not count. */
     private long blockedMillis;
 
+    private long waitingTasks; // the tasks that the checks found waiting since a check last found one running
     private boolean checking;
     private int unfinished;
 
@@ -133,19 +137,28 @@ final class CallbackQueue implements Executor {
     private synchronized void check(long elapsedMillis) {
         checking = false;
         if (waiting.isEmpty()) {
+            waitingTasks = 0;
             return;
         }
         if (taker == null) {
             startTaker();
         } else {
-            long seenMillis = taker.taskMillis < 0 ? 0 : elapsedMillis;
+            boolean newTask = taker.taskMillis < 0;
+            long seenMillis = newTask ? 0 : elapsedMillis;
             taker.taskMillis = Math.max(0, taker.taskMillis) + seenMillis;
             Thread thread = taker.thread;
             boolean stalled = taker.taskMillis >= SPIN_MILLIS || (thread != null && blocked.test(thread));
             taker.blockedChecks = stalled ? taker.blockedChecks + 1 : 0;
+            // Brief I/O may be a log write, and a wait for a monitor may be caused by this check, so neither counts.
+            Thread.State state = thread == null ? Thread.State.BLOCKED : thread.getState();
+            boolean conclusive = state != Thread.State.BLOCKED;
+            if (conclusive) {
+                waitingTasks = state != Thread.State.RUNNABLE ? waitingTasks + (newTask ? 1 : 0) : 0;
+            }
             if (stalled) {
-                blockedMillis += seenMillis;
-                if (isOverdue() && taker.blockedChecks >= BLOCKED_CHECKS_MIN) {
+                boolean allWait = conclusive && waitingTasks >= WAITING_TASKS_MIN;
+                blockedMillis += allWait ? elapsedMillis : seenMillis;
+                if (isOverdue() && (allWait || taker.blockedChecks >= BLOCKED_CHECKS_MIN)) {
                     startTaker();
                 }
             }

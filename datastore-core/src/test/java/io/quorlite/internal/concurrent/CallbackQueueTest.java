@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -123,5 +125,24 @@ class CallbackQueueTest {
             release.complete(true);
             scripted.finish();
         }
+    }
+
+    @Test
+    void overtakesABacklogOfCallbacksThatEachWaitBriefly() {
+        AtomicInteger running = new AtomicInteger();
+        for (int i = 0; i < 5_000; i++) {
+            queue.execute(() -> {
+                if (running.incrementAndGet() > 1) {
+                    release.complete(true);
+                }
+                if (!release.isDone()) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(3));
+                }
+                running.decrementAndGet();
+            });
+        }
+        queue.execute(() -> release.complete(false));
+
+        assertThat(release.join()).as("whether two callbacks overlapped").isTrue();
     }
 }
