@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Paces the large writes of one HTTP/2 connection with flow control, so that a burst waits in its clients instead of filling the heap and the Raft pipeline. A stream starts with a window of 64 KiB, which is enough for a small request. The first bytes of a larger write state its size, and its window opens when the server's {@link Budget} admits that size. Confined to the connection's event loop.
  *
  * <p>An admitted write reserves capacity for bytes that have not arrived. Connections that upload slowly therefore have their own lane of the budget, and delay only each other.
+ * New slow connections can still fill the ordinary lane, so a third lane then serves the connections that have uploaded promptly.
  */
 public final class RequestPacer extends Http2FrameListenerDecorator {
     public static final int INITIAL_WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
@@ -70,6 +71,7 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
     private long lateStreak;
 
     private int lateWrites;
+    private boolean hasUploaded;
 
     private RequestPacer(Http2ConnectionHandler handler, Budget budget) {
         super(handler.decoder().frameListener());
@@ -180,7 +182,12 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
 
         void request() {
             boolean slow = lateWrites > 0 || (lateStreak >= SLOW_STREAK && bytes > MODEST_BYTES);
-            lane = slow ? budget.slow : budget.fast;
+            boolean prompt = lateStreak == 0 && (hasUploaded || bytes <= MODEST_BYTES);
+            if (slow) {
+                lane = budget.slow;
+            } else {
+                lane = prompt && budget.slow.isBusy() ? budget.bypass : budget.fast;
+            }
             lane.request(this);
         }
 
@@ -210,15 +217,16 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
             late = true;
             lateWrites++;
             lateStreak++;
-            if (expiry != null && lane == budget.fast && budget.slow.tryAdopt(bytes)) {
+            if (expiry != null && lane != budget.slow && budget.slow.tryAdopt(bytes)) {
+                lane.release(bytes);
                 lane = budget.slow;
-                budget.fast.release(bytes);
             }
         }
 
         void received(int more) {
             receivedBytes += more;
             if (receivedBytes >= bytes && upload != null) {
+                hasUploaded = true;
                 if (lateWrites == 0) {
                     lateStreak = 0;
                 }
@@ -251,6 +259,7 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
 
         private final Lane fast = new Lane();
         private final Lane slow = new Lane();
+        private final Lane bypass = new Lane();
     }
 
     /** Admits large writes in order, a few at a time. Thread-safe. */
@@ -264,6 +273,10 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
         private synchronized void request(LargeWrite write) {
             queue.add(write);
             release(0);
+        }
+
+        private synchronized boolean isBusy() {
+            return admittedBytes > 0;
         }
 
         /** Takes over a write that another lane has admitted, up to a limit, because paused clients may all resume at once. */

@@ -160,6 +160,22 @@ class RequestPacerTest {
         assertThat(client.announce(1, kib << 10).admitted()).hasSize(admitted);
     }
 
+    @Test
+    void promptConnectionsAndModestPutsPassManySlowUploaders() throws Exception {
+        Uploader known = new Uploader().announce(1);
+        known.upload(known.puts.get(0));
+        known.puts.get(0).close();
+        for (int i = 0; i < 30; i++) {
+            new Uploader().announce(2);
+        }
+        for (int i = 0; i < 5; i++) {
+            elapse(100);
+        }
+
+        assertThat(known.announce(1).admitted()).hasSize(1);
+        assertThat(new Uploader().announce(1, 100_000).admitted()).hasSize(1);
+    }
+
     private Uploader afterLateUploads(int count) throws Http2Exception {
         Uploader client = new Uploader();
         for (int i = 0; i < count; i++) {
