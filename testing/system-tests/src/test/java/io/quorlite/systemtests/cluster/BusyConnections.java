@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,6 +61,7 @@ final class BusyConnections implements AutoCloseable {
 
     private final String host;
     private final SSLContext tls;
+    private final CountDownLatch closed = new CountDownLatch(1);
     private final List<AutoCloseable> resources = new ArrayList<>();
     private final Map<String, AtomicInteger> uses = new TreeMap<>();
     private final Map<String, Throwable> ended = new ConcurrentHashMap<>();
@@ -207,18 +209,16 @@ final class BusyConnections implements AutoCloseable {
     private void repeat(String kind, long pauseMillis, Executable use) {
         AtomicInteger count = new AtomicInteger();
         uses.put(kind, count);
-        Thread thread = DaemonThreads.start(kind, () -> {
+        DaemonThreads.start(kind, () -> {
             try {
-                while (true) {
+                do {
                     use.execute();
                     count.incrementAndGet();
-                    Thread.sleep(pauseMillis);
-                }
+                } while (!closed.await(pauseMillis, TimeUnit.MILLISECONDS));
             } catch (Throwable e) {
                 ended.put(kind, e);
             }
         });
-        resources.add(thread::interrupt);
     }
 
     /** Asserts that every connection still makes progress. */
@@ -253,6 +253,7 @@ final class BusyConnections implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
+        closed.countDown();
         for (AutoCloseable resource : resources) {
             resource.close();
         }

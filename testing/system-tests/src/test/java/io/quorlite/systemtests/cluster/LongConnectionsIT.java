@@ -11,10 +11,18 @@ import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.PortProbe;
 import io.quorlite.testing.Full;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,17 +58,19 @@ class LongConnectionsIT {
                 revoked.awaitClosed();
 
                 rotate(cluster, "5s");
+
                 try (BusyConnections second = connect(cluster, 3, "second")) {
                     keepBusy(begunNanos, 310, anonymous, first, second);
                     assertClosed(idle);
                     assertThat(peerLogs(cluster)).doesNotContain(PEER_CLOSED);
 
-                    rotate(cluster, "0s");
+                    rotateAfterCompromise(cluster);
                     first.awaitClosed();
                     second.awaitClosed();
                 }
-                assertThat(peerLogs(cluster)).containsPattern(PEER_CLOSED + ".*no longer trusted");
-                TimeUnit.SECONDS.sleep(5); // peers close their connections up to 2 s after the last node drops the CA
+                // The peers now use certificates of the CA that the next rotation drops, and not of an earlier CA.
+                node.awaitStatus(AgentNode.OK);
+                rotateAfterCompromise(cluster);
                 node.awaitStatus(AgentNode.OK);
                 try (BusyConnections third = connect(cluster, 2, "third")) {
                     keepBusy(begunNanos, 360, third);
@@ -118,12 +128,42 @@ class LongConnectionsIT {
         }
     }
 
+    private static void rotateAfterCompromise(AgentCluster cluster) throws Exception {
+        Set<String> before = peerSockets(cluster);
+        assertThat(before).isNotEmpty();
+        rotate(cluster, "0s");
+        Waiting.until(
+                "the end of all earlier peer connections",
+                LIMIT,
+                () -> Collections.disjoint(before, peerSockets(cluster)));
+    }
+
     private static String peerLogs(AgentCluster cluster) throws IOException {
         StringBuilder logs = new StringBuilder();
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             logs.append(Files.readString(node.directory().resolve("node.log")));
         }
         return logs.toString();
+    }
+
+    /** Returns the inodes of the established sockets on the nodes' peer ports. */
+    private static Set<String> peerSockets(AgentCluster cluster) throws IOException {
+        Set<String> inodes = new HashSet<>();
+        for (AgentNode node : cluster.nodes(1, 2, 3)) {
+            int address = ByteBuffer.wrap(InetAddress.getByName(node.address()).getAddress())
+                    .order(ByteOrder.nativeOrder())
+                    .getInt();
+            String local = String.format(Locale.ROOT, "%08X:%04X", address, 2380);
+            for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+                for (String line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+                    String[] fields = line.strip().split(" +", -1);
+                    if (fields[1].endsWith(local) && fields[3].equals("01")) {
+                        inodes.add(fields[9]);
+                    }
+                }
+            }
+        }
+        return inodes;
     }
 
     private static Socket abandoned(AgentNode node, int port, String sent) throws IOException {
