@@ -12,13 +12,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code leader-kill} benchmark: measures how long writes pause after the leader is killed, for three-member
+ * The {@code leader-kill} benchmark: measures the pause and the failed writes after a loss of the leader, for three-member
  * Quorlite and etcd clusters with default timeouts.
  */
 @Command(
         name = "leader-kill",
         mixinStandardHelpOptions = true,
-        description = "Measures the time from kill -9 of the leader to the next acknowledged write, for"
+        description = "Measures the pause and the failed writes after the leader stops, is killed or falls silent, for"
                 + " Quorlite and etcd.")
 public final class LeaderKill implements Callable<Integer> {
     private static final int MEMBERS = 3;
@@ -34,7 +34,7 @@ public final class LeaderKill implements Callable<Integer> {
     @Option(
             names = "--kills",
             defaultValue = "9",
-            description = "Sets how many times each system's leader is killed (default: ${DEFAULT-VALUE}).")
+            description = "Sets the rounds for each event and system (default: ${DEFAULT-VALUE}).")
     private int kills;
 
     public static void main(String[] arguments) {

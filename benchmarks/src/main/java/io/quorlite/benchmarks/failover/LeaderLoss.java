@@ -5,93 +5,126 @@ import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToLongFunction;
 
 /**
- * Measures the gap in acknowledged writes after {@code kill -9} of the leader of three members. The same client runs
- * against Quorlite and etcd alternately. After each kill the member is restarted and given time to catch up.
+ * Measures what the clients of two followers see when their leader goes away. The rounds alternate between Quorlite and
+ * etcd. After each round, the former leader is restarted.
  */
 final class LeaderLoss {
     private static final int WRITES = 200;
     private static final long WAIT_SECONDS = 60;
 
-    private final List<ServerGroup> groups;
-    private final int kills;
+    private enum Event {
+        STOPS,
+        IS_KILLED,
+        FALLS_SILENT
+    }
 
-    LeaderLoss(List<ServerGroup> groups, int kills) {
+    private record Round(
+            long pauseMillis, long controlMillis, long slowestPutMillis, long failedPuts, long failedInserts) {}
+
+    private record Series(Event event, ServerGroup group, List<Round> rounds) {
+        long[] sorted(ToLongFunction<Round> value) {
+            return rounds.stream().mapToLong(value).sorted().toArray();
+        }
+
+        String row() {
+            long[] pauses = sorted(Round::pauseMillis);
+            int last = rounds.size() - 1;
+            return String.format(
+                    Locale.ROOT,
+                    "| %s | %s | %d (%d to %d) | %d | %d | %d | %s |",
+                    label(event),
+                    label(group.kind()),
+                    pauses[rounds.size() / 2],
+                    pauses[0],
+                    pauses[last],
+                    sorted(Round::controlMillis)[rounds.size() / 2],
+                    sorted(Round::slowestPutMillis)[last],
+                    rounds.stream().mapToLong(Round::failedPuts).sum(),
+                    hasSql(group)
+                            ? rounds.stream().mapToLong(Round::failedInserts).sum()
+                            : "-");
+        }
+    }
+
+    private final List<ServerGroup> groups;
+    private final int rounds;
+
+    LeaderLoss(List<ServerGroup> groups, int rounds) {
         this.groups = groups;
-        this.kills = kills;
+        this.rounds = rounds;
     }
 
     void run() throws Exception {
-        List<Run> runs = new ArrayList<>();
+        List<Series> all = new ArrayList<>();
+        for (Event event : Event.values()) {
+            groups.forEach(group -> all.add(new Series(event, group, new ArrayList<>())));
+        }
         try {
             for (ServerGroup group : groups) {
-                runs.add(new Run(group));
+                group.start();
             }
-            for (int i = 0; i < kills; i++) {
-                for (Run run : runs) {
-                    run.killLeader();
+            for (int i = 0; i < rounds; i++) {
+                for (Series series : all) {
+                    series.rounds().add(measure(series.group(), series.event()));
                 }
             }
         } finally {
-            runs.forEach(Run::close);
             groups.forEach(ServerGroup::close);
         }
         System.out.println(
-                "| leader kill -9 to next write | median ms | all ms, sorted | without a kill: median of longest pauses |\n"
-                        + "| --- | ---: | --- | ---: |");
-        runs.forEach(System.out::println);
+                "| The leader | System | Pause, ms: median (range) | Pause before, ms | Slowest put, ms | Failed puts | Failed inserts |");
+        System.out.println("| --- | --- | ---: | ---: | ---: | ---: | ---: |");
+        all.forEach(series -> System.out.println(series.row()));
     }
 
-    /**
-     * One cluster (Quorlite or etcd) under a steady write load, with the write pauses measured at each kill of its
-     * leader.
-     */
-    private final class Run implements AutoCloseable {
-        private final ServerGroup group;
-        private final LeaderFinder leadership;
-        private final SteadyPuts puts;
-        private final List<Long> pauses = new ArrayList<>();
-        private final List<Long> controls = new ArrayList<>();
-
-        Run(ServerGroup group) throws Exception {
-            this.group = group;
-            group.start();
-            this.leadership = new LeaderFinder(group.clientPorts());
-            this.puts = new SteadyPuts(group.clientPorts());
-            leadership.await(WAIT_SECONDS);
-            puts.awaitMore(5 * WRITES, WAIT_SECONDS);
-        }
-
-        void killLeader() throws Exception {
+    private static Round measure(ServerGroup group, Event event) throws Exception {
+        try (LeaderFinder leadership = new LeaderFinder(group.clientPorts())) {
             int leader = leadership.await(WAIT_SECONDS);
-            puts.takeLongestPauseMillis();
-            puts.awaitMore(WRITES, WAIT_SECONDS);
-            controls.add(puts.takeLongestPauseMillis());
+            Round round = observe(group, event, leader);
             group.kill(leader);
-            puts.awaitMore(WRITES, WAIT_SECONDS);
-            pauses.add(puts.takeLongestPauseMillis());
             group.restart(leader);
             leadership.await(WAIT_SECONDS);
+            return round;
         }
+    }
 
-        @Override
-        public void close() {
-            puts.close();
-            leadership.close();
+    private static Round observe(ServerGroup group, Event event, int leader) throws Exception {
+        List<Integer> followers = new ArrayList<>(group.clientPorts());
+        followers.remove(leader);
+        try (SteadyPuts steady = new SteadyPuts(followers);
+                FollowerClients puts = new FollowerClients();
+                FollowerClients inserts = new FollowerClients()) {
+            for (int port : followers) {
+                puts.startPuts(port);
+                if (hasSql(group)) {
+                    inserts.startInserts(port);
+                }
+            }
+            steady.awaitMore(2 * WRITES, WAIT_SECONDS); // warms up the restarted member
+            steady.takeLongestPauseMillis();
+            steady.awaitMore(WRITES, WAIT_SECONDS);
+            long controlMillis = steady.takeLongestPauseMillis();
+            puts.takeSlowestMillis();
+            switch (event) {
+                case STOPS -> group.stop(leader);
+                case IS_KILLED -> group.kill(leader);
+                case FALLS_SILENT -> group.suspend(leader);
+            }
+            steady.awaitMore(WRITES, WAIT_SECONDS);
+            long pauseMillis = steady.takeLongestPauseMillis();
+            long failedPuts = puts.finish();
+            return new Round(pauseMillis, controlMillis, puts.takeSlowestMillis(), failedPuts, inserts.finish());
         }
+    }
 
-        @Override
-        public String toString() {
-            pauses.sort(null);
-            controls.sort(null);
-            return String.format(
-                    Locale.ROOT,
-                    "| %s | %d | %s | %d |",
-                    group.kind().name().toLowerCase(Locale.ROOT),
-                    pauses.get(pauses.size() / 2),
-                    pauses,
-                    controls.get(controls.size() / 2));
-        }
+    private static boolean hasSql(ServerGroup group) {
+        return group.kind() == ServerGroup.Kind.QUORLITE;
+    }
+
+    private static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

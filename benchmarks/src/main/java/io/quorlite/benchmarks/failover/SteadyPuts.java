@@ -41,7 +41,6 @@ final class SteadyPuts implements AutoCloseable {
 
     private void put() {
         ManagedChannel channel = channels.get(number % channels.size());
-        channel.resetConnectBackoff(); // reconnect immediately to a restarted member
         KVGrpc.newStub(channel)
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                 .put(

@@ -73,6 +73,19 @@ public final class ServerGroup implements AutoCloseable {
         members.get(number).kill();
     }
 
+    /** Stops one member gracefully. */
+    public void stop(int number) {
+        members.get(number).close();
+    }
+
+    /** Suspends one member with SIGSTOP, so that it falls silent without closing its connections. */
+    public void suspend(int number) throws IOException, InterruptedException {
+        long pid = members.get(number).pid();
+        if (new ProcessBuilder("sh", "-c", "kill -STOP " + pid).start().waitFor() != 0) {
+            throw new IOException("cannot suspend process " + pid);
+        }
+    }
+
     /** Restarts a killed member. */
     public void restart(int number) throws IOException {
         members.set(number, member(number));
