@@ -115,16 +115,23 @@ public final class HandoverDamper {
     }
 
     /**
-     * Returns whether this member may give up leadership for an apply backlog now, and if so, records the transfer. A
+     * Returns whether this member may give up leadership for an apply backlog now. A
      * backlog that follows the leadership comes from the load, so the time between such transfers doubles.
      */
-    public boolean tryTransferForBacklog(long nowMillis) {
-        long sinceMillis = nowMillis - forBacklog.lastMillis();
-        int count = sinceMillis > MEMORY_FACTOR * SETTLE_MILLIS_MAX ? 0 : Math.min(forBacklog.count(), DOUBLINGS_MAX);
-        if (count > 0 && sinceMillis < Math.min(SETTLE_MILLIS_MAX, BACKLOG_MILLIS << (count - 1))) {
-            return false;
-        }
-        forBacklog = new Transfers(count + 1, nowMillis);
-        return true;
+    public boolean allowsTransferForBacklog(long nowMillis) {
+        int count = recentForBacklog(nowMillis);
+        return count == 0
+                || nowMillis - forBacklog.lastMillis() >= Math.min(SETTLE_MILLIS_MAX, BACKLOG_MILLIS << (count - 1));
+    }
+
+    /** Records that a transfer for a backlog has succeeded. */
+    public void transferredForBacklog(long nowMillis) {
+        forBacklog = new Transfers(recentForBacklog(nowMillis) + 1, nowMillis);
+    }
+
+    private int recentForBacklog(long nowMillis) {
+        return nowMillis - forBacklog.lastMillis() > MEMORY_FACTOR * SETTLE_MILLIS_MAX
+                ? 0
+                : Math.min(forBacklog.count(), DOUBLINGS_MAX);
     }
 }

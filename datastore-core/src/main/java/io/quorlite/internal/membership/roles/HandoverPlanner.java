@@ -10,18 +10,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides whether a leader gives up its leadership, and to which voter. No other class decides that. Pure. */
 public final class HandoverPlanner {
-    /** The age of a leader's disk stall from which even slow voters are the better choice. */
+    /** The age of a leader's stall from which even slow voters are the better choice. */
     static final long LONG_STALL_MILLIS = 5_000;
 
-    /** The same age for an apply stall: twice a slow voter's largest backlog, so that equal members do not take turns. */
-    static final long LONG_APPLY_STALL_MILLIS = 10_000;
+    /** The same age for a backlog: twice a slow voter's largest backlog, so that equal members do not take turns. */
+    static final long LONG_BACKLOG_MILLIS = 10_000;
 
     private HandoverPlanner() {}
 
     /** The reason why a leader looks for a successor. */
     public enum Cause {
         DISK_STALLED,
+        /** The apply thread hangs. */
         APPLY_STALLED,
+        /** The apply thread works, but has fallen behind. The load may do the same to a successor. */
+        BACKLOG,
         /** The leader was asked to transfer leadership. */
         REQUESTED,
         /** The leader's {@link Fitness} does not let it remain the leader. */
@@ -30,7 +33,7 @@ public final class HandoverPlanner {
         OUTRANKED;
 
         public boolean isStall() {
-            return this == DISK_STALLED || this == APPLY_STALLED;
+            return this == DISK_STALLED || this == APPLY_STALLED || this == BACKLOG;
         }
     }
 
@@ -97,7 +100,7 @@ public final class HandoverPlanner {
      */
     public static OptionalLong successor(Leader leader, List<List<Long>> configurations, List<Report> reports) {
         Predicate<Report> acceptable = switch (leader.cause()) {
-            case DISK_STALLED, APPLY_STALLED -> afterStall(leader, configurations, reports);
+            case DISK_STALLED, APPLY_STALLED, BACKLOG -> afterStall(leader, configurations, reports);
             case REQUESTED -> each -> each.responsiveness() != Responsiveness.UNKNOWN || each.lastIndex() > 0;
             case UNFIT -> fitter(leader);
             case OUTRANKED -> higherRanked(leader, configurations, reports);
@@ -113,9 +116,9 @@ public final class HandoverPlanner {
 
     /** Accepts the faster voters, if they can elect a leader. A leader whose disk works still votes and appends. */
     private static Predicate<Report> afterStall(Leader leader, List<List<Long>> configurations, List<Report> reports) {
-        boolean disk = leader.cause() == Cause.DISK_STALLED;
-        boolean isLong = leader.stalledMillis() >= (disk ? LONG_STALL_MILLIS : LONG_APPLY_STALL_MILLIS);
-        Responsiveness slowest = disk ? Responsiveness.BACKLOGGED : Responsiveness.SLOW;
+        boolean hangs = leader.cause() != Cause.BACKLOG;
+        boolean isLong = leader.stalledMillis() >= (hangs ? LONG_STALL_MILLIS : LONG_BACKLOG_MILLIS);
+        Responsiveness slowest = hangs ? Responsiveness.BACKLOGGED : Responsiveness.SLOW;
         Responsiveness least = isLong ? slowest : Responsiveness.PROMPT;
         boolean electable = hasQuorum(isLong ? Responsiveness.BACKLOGGED : least, leader, configurations, reports);
         return each -> electable && each.responsiveness().isAtLeast(least);

@@ -160,8 +160,9 @@ public final class LeadershipLoop {
     }
 
     private @Nullable Cause cause() {
-        return HandoverPlanner.cause(
+        Cause cause = HandoverPlanner.cause(
                 stalls.has(Impairment.Kind.DISK_STALLED), stalls.has(Impairment.Kind.APPLY_STALLED), candidacy.get());
+        return cause == Cause.APPLY_STALLED && !stalls.applyHangs() ? Cause.BACKLOG : cause;
     }
 
     private void plan(long term, List<Report> reported) {
@@ -180,7 +181,7 @@ public final class LeadershipLoop {
                                 : each)
                         .toList();
         successor(leader, reports).ifPresent(target -> {
-            if (cause == Cause.APPLY_STALLED && !stalls.isApplyPaused() && !damper.tryTransferForBacklog(now)) {
+            if (cause == Cause.BACKLOG && !damper.allowsTransferForBacklog(now)) {
                 return;
             }
             if (cause == Cause.OUTRANKED) {
@@ -276,7 +277,7 @@ public final class LeadershipLoop {
     private void start(long target, long term, Cause cause) {
         Candidacy own = candidacy.get();
         String reason = switch (cause) {
-            case DISK_STALLED, APPLY_STALLED -> "is stalled";
+            case DISK_STALLED, APPLY_STALLED, BACKLOG -> "is stalled";
             case REQUESTED -> "was asked to step down";
             case UNFIT -> own.fitness().description();
             case OUTRANKED -> own.rank() == Rank.ARBITER ? "is an arbiter" : "is outside the leader domain";
@@ -296,6 +297,9 @@ public final class LeadershipLoop {
     private void advance(LeadershipTransfer running) {
         try {
             if (running.advance()) {
+                if (running.cause == Cause.BACKLOG) {
+                    damper.transferredForBacklog(nowMillis());
+                }
                 end().complete(null);
             } else {
                 var unused = thread.schedule(() -> advance(running), POLL_MILLIS, TimeUnit.MILLISECONDS);

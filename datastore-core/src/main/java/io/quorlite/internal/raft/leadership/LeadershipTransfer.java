@@ -32,9 +32,9 @@ final class LeadershipTransfer {
     }
 
     final long target;
+    final Cause cause;
 
     private final long term;
-    private final Cause cause;
 
     private final LeaderParts parts;
     private final Runnable fence;

@@ -16,6 +16,9 @@ final class StallDetector {
     /** The age at which any other work is stalled. Client requests have timed out by then. */
     private static final long WORK_MILLIS = 5_000;
 
+    /** The time without progress after which a running apply thread hangs. Under overload, one batch takes seconds. */
+    private static final long BATCH_MILLIS = 20_000;
+
     /** The age at which work is slow. A disk's stall lasts until all of its work is younger. */
     private static final long SLOW_MILLIS = 1_000;
 
@@ -53,7 +56,7 @@ final class StallDetector {
     private long sinceSlowMillis = REMEMBERED_MILLIS;
     private long sinceStalledMillis = REMEMBERED_MILLIS;
     private long sinceBackloggedMillis = REMEMBERED_MILLIS;
-    private boolean applyPaused;
+    private boolean applyHangs;
     private boolean diskStalled;
 
     StallDetector(Path directory) {
@@ -115,7 +118,7 @@ final class StallDetector {
         long pausedMillis = applyClock.observe(step);
         long oldestMillis = Math.max(
                 pausedMillis, unapplied.observe(apply.loading() ? 0 : apply.goalIndex(), apply.appliedIndex()));
-        applyPaused = pausedMillis >= WORK_MILLIS;
+        applyHangs = pausedMillis >= (apply.waiting() ? WORK_MILLIS : BATCH_MILLIS);
         sinceBackloggedMillis = oldestMillis >= WORK_MILLIS ? 0 : sinceBackloggedMillis + StallClock.TICK_MILLIS;
         if ((leads ? oldestMillis : pausedMillis) >= WORK_MILLIS) {
             found.add(stall(
@@ -124,8 +127,8 @@ final class StallDetector {
         return oldestMillis;
     }
 
-    boolean isApplyPaused() {
-        return applyPaused;
+    boolean applyHangs() {
+        return applyHangs;
     }
 
     Responsiveness responsiveness() {

@@ -125,9 +125,9 @@ public final class StallMonitor {
                 .sum();
     }
 
-    /** Returns whether the apply thread has made no progress for seconds. Only the observing thread may call this. */
-    public boolean isApplyPaused() {
-        return detector.isApplyPaused();
+    /** Returns whether the apply thread hangs, as opposed to lagging. Only the observing thread may call this. */
+    public boolean applyHangs() {
+        return detector.applyHangs();
     }
 
     public Responsiveness responsiveness() {

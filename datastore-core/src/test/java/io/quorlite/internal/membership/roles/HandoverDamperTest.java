@@ -7,7 +7,6 @@ import io.quorlite.internal.membership.roles.HandoverPlanner.Cause;
 import io.quorlite.internal.membership.roles.HandoverPlanner.Leader;
 import io.quorlite.internal.membership.roles.HandoverPlanner.Report;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -90,8 +89,11 @@ class HandoverDamperTest {
     void doublesTheTimeBetweenTransfersForABacklog() {
         HandoverDamper own = new HandoverDamper();
 
-        assertThat(LongStream.range(0, 10)
-                        .filter(minute -> own.tryTransferForBacklog(minute * HandoverDamper.BACKLOG_MILLIS)))
-                .containsExactly(0L, 1L, 3L, 7L);
+        for (long minute : new long[] {0, 1, 3, 7}) {
+            long millis = minute * HandoverDamper.BACKLOG_MILLIS;
+            assertThat(own.allowsTransferForBacklog(millis - 1)).isEqualTo(minute == 0);
+            assertThat(own.allowsTransferForBacklog(millis)).isTrue();
+            own.transferredForBacklog(millis);
+        }
     }
 }

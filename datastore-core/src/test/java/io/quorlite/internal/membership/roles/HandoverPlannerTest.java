@@ -211,9 +211,17 @@ class HandoverPlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5000, PROMPT, true", "5000, SLOW, false", "10000, SLOW, true", "60000, BACKLOGGED, false"})
-    void leaderWithApplyBacklogNeedsClearlyFasterVoter(long millis, Responsiveness voter, boolean transfers) {
-        Leader leader = new Leader(fit(1, ORDINARY, 9), Cause.APPLY_STALLED, 7, millis, false);
+    @CsvSource({
+        "BACKLOG, 5000, PROMPT, true",
+        "BACKLOG, 5000, SLOW, false",
+        "BACKLOG, 10000, SLOW, true",
+        "BACKLOG, 60000, BACKLOGGED, false",
+        "APPLY_STALLED, 5000, SLOW, true",
+        "APPLY_STALLED, 5000, BACKLOGGED, true"
+    })
+    void onlyLeaderWithBacklogNeedsClearlyFasterVoter(
+            Cause cause, long millis, Responsiveness voter, boolean transfers) {
+        Leader leader = new Leader(fit(1, ORDINARY, 9), cause, 7, millis, false);
         List<Report> reports = List.of(new Report(2, voter, 9, ORDINARY, Fitness.FIT, false));
 
         assertThat(HandoverPlanner.successor(leader, List.of(THREE), reports).isPresent())
