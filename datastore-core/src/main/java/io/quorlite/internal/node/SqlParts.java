@@ -94,7 +94,7 @@ public record SqlParts(
         SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());
         DatabaseCatalog catalog = new DatabaseCatalog(
                 records, version, new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()), all);
-        WriteDrain drain = new WriteDrain(environment.nanoClock());
+        WriteDrain drain = new WriteDrain(timeoutNanos, environment.nanoClock());
         DatabaseSessions sessions = new DatabaseSessions(
                 config.name(),
                 catalog,

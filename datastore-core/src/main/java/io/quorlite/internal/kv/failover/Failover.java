@@ -29,19 +29,19 @@ import org.jspecify.annotations.Nullable;
  * the member has skipped entries. Thread-safe; only the methods named {@code await...} block.
  */
 public final class Failover {
-    /** The age below which an SQL message is not abandoned, because a leader that has handed over still responds. */
-    static final long SQL_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** How long an SQL message outlives its leader, which still responds after a planned transfer. */
+    static final long SQL_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private record Leader(boolean known, long term) {}
+    private record Leader(boolean known, long term, long sinceNanos) {}
 
-    private record Wait(long term, long graceEndNanos, CompletableFuture<byte[]> response) {}
+    private record Wait(long term, long graceNanos, CompletableFuture<byte[]> response) {}
 
     private final Replication replication;
     private final LongSupplier nanoClock;
     private final AtomicLong lastWait = new AtomicLong();
     private final Map<Long, Wait> waits = new ConcurrentSkipListMap<>(); // ordered, so that simulations repeat
     private final Map<Long, TrackedCall> calls = new ConcurrentHashMap<>();
-    private volatile Leader leader = new Leader(false, 0);
+    private volatile Leader leader = new Leader(false, 0, 0);
     private volatile long appliedTerm;
     private boolean stopped; // guarded by this
 
@@ -52,7 +52,9 @@ public final class Failover {
 
     /** Records a leader change; {@code leaderId} is 0 if there is no leader. Completes no future. */
     public synchronized void leaderChanged(long leaderId, long term) {
-        leader = leaderId == 0 ? new Leader(false, leader.term()) : new Leader(true, term);
+        leader = leaderId == 0
+                ? new Leader(false, leader.term(), leader.sinceNanos())
+                : new Leader(true, term, nanoClock.getAsLong());
         notifyAll();
     }
 
@@ -91,7 +93,7 @@ public final class Failover {
     }
 
     private CompletableFuture<byte[]> send(byte[] request, long graceNanos) {
-        Wait wait = new Wait(term(), nanoClock.getAsLong() + graceNanos, new CompletableFuture<>());
+        Wait wait = new Wait(term(), graceNanos, new CompletableFuture<>());
         CompletableFuture<byte[]> sent = replication.askLeader(request);
         long number = lastWait.incrementAndGet();
         waits.put(number, wait);
@@ -108,9 +110,10 @@ public final class Failover {
 
     /** Abandons the requests that wait for a deposed leader. Call it periodically. */
     public void tick() {
-        long now = nanoClock.getAsLong();
+        Leader current = leader;
+        long ledNanos = nanoClock.getAsLong() - current.sinceNanos();
         waits.forEach((number, wait) -> {
-            if (wait.term() < term() && now - wait.graceEndNanos() >= 0) {
+            if (wait.term() < current.term() && ledNanos >= wait.graceNanos()) {
                 waits.remove(number);
                 wait.response()
                         .completeExceptionally(new ReplicationException(Kind.LEADER_CHANGED, "the leader changed"));

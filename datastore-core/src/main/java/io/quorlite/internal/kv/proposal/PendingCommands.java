@@ -26,7 +26,6 @@ final class PendingCommands {
     /** A command whose caller is waiting for the result. */
     static final class Pending {
         final Proposal proposal;
-
         final int bytes;
         final int operations;
         final long deadlineNanos;
@@ -38,7 +37,6 @@ final class PendingCommands {
 
         Pending(Proposal proposal, int bytes, int operations, long deadlineNanos, long graceNanos) {
             this.proposal = proposal;
-
             this.bytes = bytes;
             this.operations = operations;
             this.deadlineNanos = deadlineNanos;

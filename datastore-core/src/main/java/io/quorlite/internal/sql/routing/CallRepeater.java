@@ -1,6 +1,8 @@
 package io.quorlite.internal.sql.routing;
 
 import io.quorlite.internal.kv.failover.Failover;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -27,12 +29,14 @@ final class CallRepeater {
     }
 
     /**
-     * Runs a call. If it is cancelled or times out between two attempts, the last attempt's error is thrown.
+     * Runs a call.
      *
      * @param timeoutMillis the statement timeout for all attempts together; 0 for no limit
+     * @param inTransaction whether the client has begun a transaction, which a cancellation must not claim to be open
      * @param repeatable tests after a failure whether the call means the same in a new session
      */
-    <T> T run(int timeoutMillis, BooleanSupplier repeatable, Attempt<T> attempt) throws SessionException {
+    <T> T run(int timeoutMillis, boolean inTransaction, BooleanSupplier repeatable, Attempt<T> attempt)
+            throws SessionException {
         cancelled = false;
         long beganNanos = System.nanoTime();
         long failedNanos = 0;
@@ -48,8 +52,14 @@ final class CallRepeater {
                         && System.nanoTime() - failedNanos < timeoutNanos
                         && failover.awaitLeaderAfter(term, RETRY_NANOS);
                 leftMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
-                if (!repeats || cancelled || (timeoutMillis != 0 && leftMillis <= 0)) {
+                if (!repeats) {
                     throw e;
+                }
+                if (cancelled || (timeoutMillis != 0 && leftMillis <= 0)) {
+                    throw inTransaction
+                            ? e
+                            : new SessionException(
+                                    Condition.CANCELLED, SqlFailure.cancelled().getMessage());
                 }
             }
         }

@@ -58,6 +58,11 @@ final class DrainableSession implements Session, CallObserver {
         }
 
         @Override
+        public void aborted() {
+            leave();
+        }
+
+        @Override
         public long callId() {
             return origin != null && origin.receipts().getAsBoolean() ? callId : 0;
         }
@@ -111,7 +116,13 @@ final class DrainableSession implements Session, CallObserver {
 
     private void callEnded() {
         movable = null;
-        if (!session.inTransaction() && counted.compareAndSet(true, false)) {
+        if (!session.inTransaction()) {
+            leave();
+        }
+    }
+
+    private void leave() {
+        if (counted.compareAndSet(true, false)) {
             drain.leave();
         }
     }

@@ -55,9 +55,10 @@ public final class LeaderSessions implements AutoCloseable {
         if (request.term() != 0) {
             client.wantsReceipts().set(true); // the follower may see the new cluster version before this member does
         }
-        CompletableFuture<byte[]> reply = client.hosted().handle(request.message());
         drain.enter();
-        return reply.whenComplete((sent, failure) -> drain.leave());
+        return CompletableFuture.completedFuture(request.message())
+                .thenCompose(client.hosted()::handle)
+                .whenComplete((sent, failure) -> drain.leave());
     }
 
     private Client connect(Sender sender) {

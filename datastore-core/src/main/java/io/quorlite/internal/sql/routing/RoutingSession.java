@@ -102,7 +102,10 @@ final class RoutingSession implements Session {
             return executeOnce(request);
         }
         return repeater.run(
-                request.timeoutMillis(), () -> isMovable() && RoutingRules.isSelfContained(request), timeoutMillis -> {
+                request.timeoutMillis(),
+                open,
+                () -> isMovable() && RoutingRules.isSelfContained(request),
+                timeoutMillis -> {
                     beginAgain(begun);
                     return executeOnce(new Request(
                             request.sql(),
@@ -208,7 +211,7 @@ final class RoutingSession implements Session {
     public Description describe(String sql) throws SessionException {
         boolean open = inTransaction();
         Transaction begun = open ? justBegun : null;
-        return repeater.run(0, () -> (!open || begun != null) && isMovable(), timeoutMillis -> {
+        return repeater.run(0, open, () -> (!open || begun != null) && isMovable(), timeoutMillis -> {
             beginAgain(begun);
             Session target = stateOwner();
             return (target == null ? local : target).describe(sql);
@@ -218,7 +221,7 @@ final class RoutingSession implements Session {
     @Override
     public void begin(Transaction transaction) throws SessionException {
         boolean open = inTransaction();
-        justBegun = repeater.run(0, () -> !open && isMovable(), timeoutMillis -> {
+        justBegun = repeater.run(0, open, () -> !open && isMovable(), timeoutMillis -> {
             beginOnce(transaction);
             return transaction;
         });

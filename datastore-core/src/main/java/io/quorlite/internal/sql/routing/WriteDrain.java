@@ -12,13 +12,16 @@ public final class WriteDrain {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    private final long limitNanos;
     private final LongSupplier nanoClock;
     private final AtomicInteger open = new AtomicInteger();
     private volatile boolean draining;
     private boolean closing; // guarded by this, as is the next field
     private long sinceNanos;
 
-    public WriteDrain(LongSupplier nanoClock) {
+    /** Creates a drain that leaves most of the request timeout for the election. */
+    public WriteDrain(long timeoutNanos, LongSupplier nanoClock) {
+        this.limitNanos = Math.min(NANOS_MAX, timeoutNanos / 3);
         this.nanoClock = nanoClock;
     }
 
@@ -31,7 +34,7 @@ public final class WriteDrain {
         open.decrementAndGet();
     }
 
-    boolean isDraining() {
+    public boolean isDraining() {
         return draining;
     }
 
@@ -41,7 +44,7 @@ public final class WriteDrain {
             draining = true;
             sinceNanos = nanoClock.getAsLong();
         }
-        return open.get() == 0 || nanoClock.getAsLong() - sinceNanos >= NANOS_MAX;
+        return open.get() == 0 || nanoClock.getAsLong() - sinceNanos >= limitNanos;
     }
 
     /** Admits new transactions again, unless the member is closing. */
@@ -54,7 +57,7 @@ public final class WriteDrain {
         synchronized (this) {
             closing = true;
         }
-        for (long waited = 0; !advance() && waited < NANOS_MAX; waited += POLL_NANOS) {
+        for (long waited = 0; !advance() && waited < limitNanos; waited += POLL_NANOS) {
             LockSupport.parkNanos(POLL_NANOS);
         }
     }

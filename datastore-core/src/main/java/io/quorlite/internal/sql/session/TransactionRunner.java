@@ -508,6 +508,9 @@ public final class TransactionRunner implements AutoCloseable {
      * check whether the transaction read uncommitted changes that were later lost.
      */
     void abort() {
+        if (transcript != null) {
+            permit.aborted();
+        }
         upload.discard();
         abortTransaction();
     }

@@ -394,12 +394,12 @@ public final class LeaderTransactions {
             scheduled.commitsIn(scheduler.openGroup());
             long callId = scheduled.permit().callId();
             if (callId != 0 && transaction.hasChanged()) {
-                scheduler
-                        .openGroup()
-                        .addReceipt(
-                                result == null || result.rows() != null
-                                        ? new CommitReceipt(callId, false, 0, 0)
-                                        : new CommitReceipt(callId, true, result.changes(), result.lastRowid()));
+                // A recovered response would hide that the session has lost its TEMP objects or settings.
+                boolean hasState = scheduled.settings.connection().isOpen();
+                CommitReceipt receipt = result == null || result.rows() != null || hasState
+                        ? new CommitReceipt(callId, false, 0, 0)
+                        : new CommitReceipt(callId, true, result.changes(), result.lastRowid());
+                scheduler.openGroup().addReceipt(receipt);
             }
         } else {
             scheduler.openGroup().abandon();

@@ -2,12 +2,21 @@ package io.quorlite.internal.kv.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.internal.node.MemberNode;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.remote.RecoveredOutcome;
+import io.quorlite.replication.CommittedEntry;
+import io.quorlite.testing.Full;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class FailoverTest {
     private long now;
@@ -44,12 +53,22 @@ class FailoverTest {
     }
 
     @Test
-    void missingReceiptProvesNothingAfterSnapshot() {
-        Failover.TrackedCall call = failover.track(5, 3);
-        failover.entriesSkipped();
-        failover.applied(4);
+    @Full
+    void missingReceiptProvesNothingAfterSnapshot(@TempDir Path temp) throws Exception {
+        try (Datastore store = DatastoreAccess.open(
+                DatastoreConfig.builder(temp.resolve("data")).build(),
+                (config, identity, directory) -> new ScriptedReplication())) {
+            MemberNode node = DatastoreAccess.node(store);
+            Failover.TrackedCall call = node.log().failover().track(5, 3);
+            node.replica().copyTo(temp.resolve("snapshot"));
 
-        assertThat(call.awaitOutcome(0)).isEqualTo(new RecoveredOutcome.Unknown());
+            node.replica().install(temp.resolve("snapshot"));
+            node.replica().apply(List.of(new CommittedEntry(1, 4, new byte[0])));
+
+            assertThat(call.awaitOutcome(0)).isEqualTo(new RecoveredOutcome.Unknown());
+            assertThat(node.log().failover().track(7, 3).awaitOutcome(0))
+                    .isEqualTo(new RecoveredOutcome.NotCommitted());
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.internal.raft.transport.PeerKinds;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,8 +66,8 @@ class LeaderChangeTest {
                 threads.submit(() -> update(follower, "INSERT INTO t VALUES (1); INSERT INTO t VALUES (2)"));
 
         assertThat(renewal.get()).isEqualTo(600);
-        assertThat(put.get().revision())
-                .isEqualTo(follower.read("key").get().kvs().get(0).createRevision());
+        put.get();
+        assertThat(follower.read("key").get().kvs().get(0).version()).isEqualTo(1);
         assertThat(batch.get()).isPositive();
         assertRows(1, 2);
     }
@@ -105,7 +105,7 @@ class LeaderChangeTest {
             statement.execute("INSERT INTO t VALUES (1)");
             Future<Integer> waiting = threads.submit(() -> update(follower, "INSERT INTO t VALUES (2)"));
             Future<?> closed = threads.submit(leader.store()::close);
-            TimeUnit.MILLISECONDS.sleep(200); // long enough for a transfer that does not wait
+            await("the drain", DatastoreAccess.node(leader.store()).sql().drain()::isDraining);
 
             holder.commit();
 

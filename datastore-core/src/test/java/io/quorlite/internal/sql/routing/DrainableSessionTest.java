@@ -8,16 +8,18 @@ import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.internal.sql.storage.SqlDatabase;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +33,7 @@ class DrainableSessionTest {
     private static final Request INSERT = Request.of("INSERT INTO t VALUES (1)");
 
     private long now;
-    private final WriteDrain drain = new WriteDrain(() -> now);
+    private final WriteDrain drain = new WriteDrain(Long.MAX_VALUE, () -> now);
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
     private Datastore store;
 
@@ -73,7 +75,9 @@ class DrainableSessionTest {
             holder.begin(Transaction.DEFERRED);
             holder.execute(INSERT);
             waiter.begin(Transaction.DEFERRED);
-            Future<Results> queued = threads.submit(() -> waiter.execute(INSERT));
+            FutureTask<Results> queued = new FutureTask<>(() -> waiter.execute(INSERT));
+            Thread thread = DaemonThreads.start("waiter", queued);
+            Polling.await("the wait for the lock", () -> thread.getState() == Thread.State.TIMED_WAITING);
 
             assertThat(drain.advance()).isFalse();
             assertThatThrownBy(queued::get).hasMessageContaining("the leader changed");
