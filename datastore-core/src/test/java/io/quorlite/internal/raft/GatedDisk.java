@@ -15,10 +15,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Wraps the real disk, and blocks writes to log segments while the gate is shut. */
 public final class GatedDisk {
+    private final Disk wrapped;
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean gatesVotes;
     private volatile long syncMillis;
     private volatile CountDownLatch gate = new CountDownLatch(0);
+
+    public GatedDisk() {
+        this(Disk.local());
+    }
+
+    public GatedDisk(Disk wrapped) {
+        this.wrapped = wrapped;
+    }
 
     /** Creates a replicated log on this disk. */
     public Replication log(RaftConfig config) {
@@ -65,7 +74,7 @@ public final class GatedDisk {
     }
 
     Disk disk() {
-        return proxy(Disk.class, Disk.local(), "");
+        return proxy(Disk.class, wrapped, "");
     }
 
     private <T> T proxy(Class<T> type, T real, String path) {

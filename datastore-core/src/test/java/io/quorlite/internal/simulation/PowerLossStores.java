@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 
 /**
  * Creates SQLite stores that lose unpersisted changes in a simulated power loss, so that the log is replayed onto an
- * older database. Not thread-safe.
+ * older database. One thread at a time saves a store.
  */
-final class PowerLossStores implements Store.Factory {
+public final class PowerLossStores implements Store.Factory {
     @Override
     public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
         Store real = SqliteStores.FACTORY.open(file, readConnections, fatal);
@@ -54,13 +54,15 @@ final class PowerLossStores implements Store.Factory {
     }
 
     /** Saves the store's current contents as its durable state. */
-    private static void keep(Store store, Path file) throws IOException {
-        Files.deleteIfExists(persisted(file));
-        store.copyTo(persisted(file));
+    private synchronized void keep(Store store, Path file) throws IOException {
+        Path next = file.resolveSibling("persisting");
+        Files.deleteIfExists(next);
+        store.copyTo(next);
+        Files.move(next, persisted(file), StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Simulates a power loss: reverts {@code file} to its durable state, except in a random quarter of the calls. */
-    void losePower(Path file, Random random) throws IOException {
+    public void losePower(Path file, Random random) throws IOException {
         if (random.nextInt(4) != 0 && Files.exists(persisted(file))) {
             Files.deleteIfExists(file.resolveSibling(file.getFileName() + "-wal"));
             Files.deleteIfExists(file.resolveSibling(file.getFileName() + "-shm"));

@@ -76,6 +76,10 @@ final class FaultyCluster implements AutoCloseable {
         return found.get();
     }
 
+    long term() {
+        return members.stream().mapToLong(each -> each.raft().term()).max().orElseThrow();
+    }
+
     List<FaultyMember> others(FaultyMember member) {
         return members.stream().filter(each -> each != member).toList();
     }

@@ -1,12 +1,9 @@
 package io.quorlite.internal.raft.swarm;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.testing.Polling;
-import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +46,8 @@ final class Swarm {
     private final long beganNanos = System.nanoTime();
     private final SplittableRandom random;
     private final FaultyCluster cluster;
+    private final boolean killsLosePower;
+    private final boolean allApplySlowly;
     private final List<String> story = new ArrayList<>();
     private final Set<FaultyMember> impaired = new HashSet<>();
     private final Set<FaultyMember> mustNotLead = new HashSet<>();
@@ -71,6 +70,11 @@ final class Swarm {
                 config -> config.requestTimeout(Duration.ofSeconds(2))
                         .logTailEntries(20)
                         .snapshotEntries(snapshotEntries));
+        SplittableRandom variants = new SplittableRandom(~seed); // separate, so that known seeds keep their faults
+        this.killsLosePower = variants.nextBoolean();
+        this.allApplySlowly = variants.nextInt(5) == 0;
+        cluster.members.forEach(each -> each.revertsDatabase = killsLosePower);
+        note("kills lose power: " + killsLosePower + ", all members apply slowly: " + allApplySlowly);
         note(voters + " voters, rings of " + ringSlots + ", a snapshot after " + snapshotEntries + " entries");
     }
 
@@ -91,12 +95,13 @@ final class Swarm {
         } catch (Exception | AssertionError e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage() + " after " + story, e);
         }
-        cluster.members.forEach(this::assertStoppedCleanly);
+        cluster.members.forEach(FaultyMember::assertStoppedCleanly);
         note("stopped");
         return story.toString();
     }
 
     private void disturb() throws Exception {
+        cluster.members.forEach(each -> each.entryMillis = allApplySlowly ? 100 : 0);
         int faults = random.nextInt(2, 4);
         int actionAfter = random.nextInt(faults);
         for (int i = 0; i < faults; i++) {
@@ -109,6 +114,7 @@ final class Swarm {
         int millis = oneOf(List.of(500, 1_800, 4_800, 7_000)); // around the thresholds of the stall detection
         note("held for " + millis + " ms");
         TimeUnit.MILLISECONDS.sleep(millis);
+        cluster.members.forEach(each -> each.entryMillis = 0);
         if (random.nextInt(4) > 0) {
             awaitHealthyQuorum();
         }
@@ -174,7 +180,9 @@ final class Swarm {
         note(fault + " on " + member + (member.raft().isLeader() ? " (leader)" : "") + " with strength " + millis);
         switch (fault) {
             case KILLED, STOPPED -> {
-                if (fault == Fault.KILLED) {
+                if (fault == Fault.KILLED && killsLosePower) {
+                    member.losePower();
+                } else if (fault == Fault.KILLED) {
                     cluster.network.kill(member.id());
                 }
                 stopped.add(member);
@@ -245,16 +253,7 @@ final class Swarm {
     }
 
     private void restart(FaultyMember member) throws IOException {
-        member.store().close();
-        assertStoppedCleanly(member);
-        member.start();
-    }
-
-    @SafetyVerdict
-    private void assertStoppedCleanly(FaultyMember member) {
-        assertThat(member.store().terminated())
-                .as("the end of %s after %s", member, story)
-                .isCompleted();
+        note("restarted " + member + " without " + member.restart() + " unsynced log writes");
     }
 
     private void note(String event) {

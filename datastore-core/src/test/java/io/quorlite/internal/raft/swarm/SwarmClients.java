@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -19,12 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The swarm's workload of keys, leases and SQL. The clients check their own results. Thread-safe. */
@@ -32,47 +28,38 @@ final class SwarmClients implements AutoCloseable {
     private static final long TTL_SECONDS = 2;
     private static final Bytes LARGE = Bytes.wrap(new byte[100_000]);
 
-    private interface Step {
-        void run(SplittableRandom random) throws Exception;
-    }
-
     private final List<FaultyMember> members;
-    private final List<Thread> threads = new ArrayList<>();
-    private final Queue<Throwable> violations = new ConcurrentLinkedQueue<>();
+    private final ClientThreads threads = new ClientThreads();
+    private final List<Counter> counters = new ArrayList<>();
     private final Set<Bytes> acknowledgedKeys = ConcurrentHashMap.newKeySet();
     private final Set<Long> acknowledgedRows = ConcurrentHashMap.newKeySet();
     private final AtomicLong acknowledgedRevision = new AtomicLong();
     private final AtomicLong numbers = new AtomicLong();
     private final boolean usesSql;
-    private volatile boolean stopped;
 
     SwarmClients(List<FaultyMember> members, SplittableRandom random) {
         this.members = members;
         this.usesSql = random.nextInt(3) == 0;
         if (usesSql) {
-            Polling.await("the table", () -> execute(members.get(0), "CREATE TABLE IF NOT EXISTS t(n)"));
+            Polling.await(
+                    "the table", () -> execute(members.get(0), "CREATE TABLE IF NOT EXISTS t(n); " + Counter.SCHEMA));
         }
         for (FaultyMember member : members) {
-            repeat(random.split(), 40 * members.size(), own -> writeAndRead(member, own));
+            threads.repeat(random.split(), 40 * members.size(), own -> writeAndRead(member, own));
             if (usesSql) {
-                repeat(random.split(), 200 * members.size(), own -> insert(member));
+                threads.repeat(random.split(), 200 * members.size(), own -> insert(member));
             }
         }
-        repeat(random.split(), 100, this::holdLease);
-        repeat(random.split(), 100, this::holdLease);
-    }
-
-    private void repeat(SplittableRandom random, int pauseMillisMax, Step step) {
-        threads.add(DaemonThreads.start("swarm-client", () -> {
-            try {
-                while (!stopped) {
-                    step.run(random);
-                    TimeUnit.MILLISECONDS.sleep(random.nextInt(pauseMillisMax));
-                }
-            } catch (Exception | AssertionError e) {
-                violations.add(e);
+        threads.repeat(random.split(), 100, this::holdLease);
+        threads.repeat(random.split(), 100, this::holdLease);
+        for (FaultyMember member : members) {
+            for (Counter.Kind kind :
+                    usesSql ? List.of(Counter.Kind.PUT, Counter.Kind.AUTO_COMMIT) : List.of(Counter.Kind.PUT)) {
+                Counter counter = new Counter(member, kind);
+                counters.add(counter);
+                threads.repeat(random.split(), 100 * members.size(), own -> counter.increment());
             }
-        }));
+        }
     }
 
     private void writeAndRead(FaultyMember member, SplittableRandom random) {
@@ -100,8 +87,7 @@ final class SwarmClients implements AutoCloseable {
         long id = numbers.incrementAndGet();
         long renewedNanos = System.nanoTime();
         boolean exists = succeeds(anyStore(random).grantLease(id, TTL_SECONDS));
-        while (exists && !stopped) {
-            TimeUnit.MILLISECONDS.sleep(200);
+        while (exists && threads.pause(200)) {
             long sentNanos = System.nanoTime();
             if (random.nextInt(8) == 0) {
                 var renewal = anyStore(random).keepLeaseAlive(id);
@@ -128,12 +114,8 @@ final class SwarmClients implements AutoCloseable {
         return execute(member, "INSERT INTO t VALUES (" + row + ")") && acknowledgedRows.add(row);
     }
 
-    private static Connection connect(FaultyMember member) throws SQLException {
-        return member.store().databases().dataSource("app").getConnection();
-    }
-
     private static boolean execute(FaultyMember member, String sql) {
-        try (Connection connection = connect(member);
+        try (Connection connection = member.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
             return true;
@@ -145,6 +127,9 @@ final class SwarmClients implements AutoCloseable {
     /** Waits until {@code member} serves, and checks that it has every write that was acknowledged before. */
     void verify(FaultyMember member) {
         member.awaitWrite();
+        counters.stream()
+                .filter(counter -> counter.member == member)
+                .forEach(counter -> Polling.await("the counter " + counter, counter::verify));
         Polling.await("the keys of " + member, () -> readsAllKeys(member));
         if (usesSql) {
             Polling.await("the rows of " + member, () -> insert(member) && readsAllRows(member));
@@ -167,7 +152,7 @@ final class SwarmClients implements AutoCloseable {
     private boolean readsAllRows(FaultyMember member) {
         List<Long> expected = List.copyOf(acknowledgedRows);
         List<Long> found = new ArrayList<>();
-        try (Connection connection = connect(member);
+        try (Connection connection = member.connect();
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT n FROM t")) {
             while (rows.next()) {
@@ -184,8 +169,6 @@ final class SwarmClients implements AutoCloseable {
     @Override
     @SafetyVerdict
     public void close() {
-        stopped = true;
-        Polling.await("the clients' last calls", () -> threads.stream().noneMatch(Thread::isAlive));
-        assertThat(violations).isEmpty();
+        threads.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.swarm;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorlite.internal.support.FileTrees;
@@ -16,10 +17,12 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link Swarm}s. {@code -Dswarm.parallel} sets how many run at once; each mostly waits. */
+/** Runs {@link Swarm}s and {@link SingleEvent}s. {@code -Dswarm.parallel} sets how many run at once; each mostly waits. */
 @Full
 @RealTime
 class SwarmTest {
@@ -31,22 +34,56 @@ class SwarmTest {
     /** The seeds detect a blocking apply ring, an unnoticed backlog of log writes, and SOFAJRaft's own transfer. */
     @Test
     void recoversWithKnownSeeds() throws Exception {
-        run(13, 54, 56);
+        run((seed, directory) -> new Swarm(seed, directory).run(), 13, 54, 56);
     }
 
     @Hunt
     @Test
     void recoversWithFreshSeeds() throws Exception {
-        run(LongStream.range(Seeds.first(), Seeds.first() + Long.getLong("simulation.seeds", 24))
-                .toArray());
+        run((seed, directory) -> new Swarm(seed, directory).run(), freshSeeds());
     }
 
-    private void run(long... seeds) throws InterruptedException {
+    @Hunt
+    @Test
+    void clientsDoNotNoticeSingleEvents() throws Exception {
+        run((seed, directory) -> new SingleEvent(seed, directory).run(), freshSeeds());
+    }
+
+    /** The mutant shows only if the leader dies between replicating a write and committing it, so it gets several runs. */
+    @Hunt
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void catchesMutantThatRepeatsUnknownOutcomes(boolean sql) {
+        assertThatThrownBy(() -> {
+                    for (long i = 0; i < 16; i++) {
+                        SingleEvent kill = new SingleEvent(
+                                i * SingleEvent.Event.values().length + SingleEvent.Event.POWER_LOSS.ordinal(),
+                                temp.resolve("mutant" + i));
+                        kill.cluster.members.forEach(each -> {
+                            each.repeatsUnknownOutcomes = !sql;
+                            each.dropsReceipts = sql;
+                        });
+                        kill.run();
+                    }
+                })
+                .hasMessageFindingMatch(sql ? "\\[the counter (AUTO_COMMIT|TRANSACTION)" : "\\[the counter PUT");
+    }
+
+    private static long[] freshSeeds() {
+        return LongStream.range(Seeds.first(), Seeds.first() + Long.getLong("simulation.seeds", 24))
+                .toArray();
+    }
+
+    private interface Scenario {
+        String run(long seed, Path directory) throws Exception;
+    }
+
+    private void run(Scenario scenario, long... seeds) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(Integer.getInteger("swarm.parallel", 4));
         try {
             List<Future<Void>> runs = threads.invokeAll(LongStream.of(seeds)
                     .<Callable<Void>>mapToObj(seed -> () -> {
-                        runSeed(seed);
+                        runSeed(scenario, seed);
                         return null;
                     })
                     .toList());
@@ -56,11 +93,11 @@ class SwarmTest {
         }
     }
 
-    private void runSeed(long seed) throws Exception {
+    private void runSeed(Scenario scenario, long seed) throws Exception {
         Path directory = temp.resolve("seed" + seed);
         try {
-            log.info("swarm seed {} passed: {}", seed, new Swarm(seed, directory).run());
-        } catch (AssertionError e) {
+            log.info("swarm seed {} passed: {}", seed, scenario.run(seed, directory));
+        } catch (Exception | AssertionError e) {
             log.error("swarm seed {} failed", seed, e);
             throw e;
         }
