@@ -6,19 +6,15 @@ import static io.quorlite.testkit.sql.Statements.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.testkit.ClusterExtension;
 import io.quorlite.testkit.TestMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -30,14 +26,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,37 +40,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @RealTime
 @SafetyVerdict
-class SqliteFeaturesTest {
-    @RegisterExtension
-    static final ClusterExtension cluster = ClusterExtension.ofThree();
-
-    private static final AtomicInteger DATABASES = new AtomicInteger();
+class SqliteFeaturesTest extends DatabaseOnCluster {
 
     /** Marks a statement of a script that must fail. */
     private static final String FAILS = "/* fails */";
 
     /** Matches the pragmas whose results describe the connection or its files instead of the data. */
     private static final Pattern TUNING = Pattern.compile("^PRAGMA (wal_checkpoint|[\\w.]+ ?=)");
-
-    /** The member to which the client connects. */
-    enum Via {
-        LEADER,
-        FOLLOWER;
-
-        TestMember member() {
-            return this == LEADER ? cluster.leader() : cluster.follower();
-        }
-    }
-
-    @TempDir
-    Path temp;
-
-    private final String name = "test" + DATABASES.incrementAndGet();
-
-    @AfterEach
-    void dropDatabase() throws Exception {
-        cluster.leader().store().databases().drop(name).get(30, TimeUnit.SECONDS);
-    }
 
     static Stream<Arguments> scripts() {
         return Stream.of(
@@ -414,112 +382,6 @@ class SqliteFeaturesTest {
 
     @ParameterizedTest
     @EnumSource
-    void rejectsSchemaEditThatWouldCorruptTheDatabase(Via via) throws Exception {
-        try (Connection connection = connect(via.member())) {
-            run(
-                    connection,
-                    "CREATE TABLE t(a, b)",
-                    "CREATE TABLE u(a)",
-                    "CREATE INDEX i ON t(a)",
-                    "INSERT INTO t VALUES (1, 2)");
-            List<String> before = contents(connection);
-            run(connection, "PRAGMA writable_schema = ON");
-            for (String edit : List.of(
-                    "UPDATE sqlite_schema SET sql = 'CREATE TABLE t(' WHERE name = 't'",
-                    "UPDATE sqlite_schema SET rootpage = 9999 WHERE name = 't'",
-                    "UPDATE sqlite_schema SET rootpage = (SELECT rootpage FROM sqlite_schema WHERE name = 't') WHERE name = 'u'",
-                    "UPDATE sqlite_schema SET sql = 'CREATE INDEX i ON t(b)' WHERE name = 'i'",
-                    "UPDATE sqlite_schema SET tbl_name = NULL, type = NULL WHERE name = 'u'",
-                    "DELETE FROM sqlite_schema WHERE name = 't'",
-                    "INSERT INTO sqlite_schema SELECT 'view', v, v, 0, 'CREATE VIEW ' || v || ' AS SELECT 1' FROM (SELECT '_' || 'quorlite' AS v)")) {
-                assertThat(failure(connection, edit).getMessage()).as(edit).contains("was rolled back");
-                assertThat(contents(connection)).as(edit).isEqualTo(before);
-            }
-            run(
-                    connection,
-                    "CREATE TEMP TABLE scratch(a)", // keeps the dedicated connection open
-                    "BEGIN",
-                    "DELETE FROM sqlite_schema WHERE name = 'i'",
-                    "PRAGMA writable_schema = RESET",
-                    "SELECT * FROM t", // loads the schema without the index
-                    "ROLLBACK",
-                    "UPDATE t SET a = 2",
-                    "PRAGMA writable_schema = ON");
-            assertThat(rowsOnAllMembers("PRAGMA integrity_check")).containsExactly("ok");
-            run(
-                    connection,
-                    "BEGIN",
-                    "UPDATE sqlite_schema SET sql = 'CREATE TABLE ('",
-                    "PRAGMA writable_schema = RESET");
-            assertThat(failure(connection, "SELECT * FROM t").getMessage()).contains("malformed database schema");
-            run(connection, "ROLLBACK", "PRAGMA writable_schema = ON");
-            assertThat(failure(connection, "DELETE FROM sqlite_temp_schema").getSQLState())
-                    .isEqualTo("0A500");
-            run(connection, "PRAGMA writable_schema = OFF", "UPDATE t SET a = 3");
-        }
-        assertThat(rowsOnAllMembers("SELECT * FROM t, pragma_integrity_check")).containsExactly("3|2|ok");
-    }
-
-    /** A new database still has an internal table, which its first write removes. */
-    @Test
-    void firstWriteMayEditTheSchema() throws Exception {
-        try (Connection connection = connect(cluster.leader())) {
-            run(
-                    connection,
-                    "PRAGMA writable_schema = ON",
-                    "INSERT INTO sqlite_schema VALUES ('view', 'v', 'v', 0, 'CREATE VIEW v AS SELECT 1')");
-        }
-        assertThat(rowsOnAllMembers("SELECT * FROM v")).containsExactly("1");
-    }
-
-    @Test
-    void firstWriteMayDeleteTheSchema() throws Exception {
-        try (Connection connection = connect(cluster.leader())) {
-            run(
-                    connection,
-                    "PRAGMA writable_schema = ON",
-                    "DELETE FROM sqlite_master",
-                    "VACUUM",
-                    "CREATE TABLE t AS SELECT 1");
-        }
-        assertThat(rowsOnAllMembers("SELECT * FROM t, pragma_integrity_check")).containsExactly("1|ok");
-    }
-
-    /** The edit leaves pages that no table uses, and a row violates a CHECK constraint. SQLite's integrity check reports both. */
-    @Test
-    void backupRestoresDatabaseWithEditedSchema() throws Exception {
-        List<String> expected;
-        try (Connection connection = connect(cluster.follower())) {
-            run(
-                    connection,
-                    "CREATE TABLE checked(a CHECK (a > 0))",
-                    "CREATE TABLE removed AS SELECT zeroblob(20000)",
-                    "PRAGMA ignore_check_constraints = ON",
-                    "INSERT INTO checked VALUES (0)",
-                    "PRAGMA ignore_check_constraints = OFF",
-                    "PRAGMA writable_schema = ON",
-                    "DELETE FROM sqlite_schema WHERE name = 'removed'",
-                    "PRAGMA writable_schema = OFF");
-            expected = contents(connection);
-        }
-        assertThat(rowsOnAllMembers("PRAGMA integrity_check").toString()).contains("never used");
-        Datastore store = cluster.leader().store();
-        store.databases().export(name, temp.resolve("plain.db"));
-        assertMembersMatchPlainSqlite();
-        store.backup(temp.resolve("backup"));
-        DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("restored"));
-        Datastore.restore(temp.resolve("backup"), config);
-        try (Datastore restored = Datastore.open(config);
-                Connection connection = restored.databases().dataSource(name).getConnection()) {
-            assertThat(contents(connection)).isEqualTo(expected);
-            restored.backup(temp.resolve("second")); // checks the B-trees, because a restored file has no checksum yet
-            run(connection, "INSERT INTO checked VALUES (1)", "CREATE TABLE later(a)");
-            assertThat(rows(connection, "SELECT * FROM checked")).containsExactly("0", "1");
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
     void vacuumAndIncrementalVacuumShrinkTheDatabase(Via via) throws Exception {
         try (Connection connection = connect(via.member())) {
             run(connection, "CREATE TABLE t(a)", numbers(400) + "INSERT INTO t SELECT randomblob(500) FROM n");
@@ -567,49 +429,5 @@ class SqliteFeaturesTest {
         try (InputStream in = SqliteFeaturesTest.class.getResourceAsStream(script + ".sql")) {
             return new String(Objects.requireNonNull(in, script).readAllBytes(), UTF_8);
         }
-    }
-
-    private Connection connect(TestMember member) throws SQLException {
-        return member.store().databases().dataSource(name).getConnection();
-    }
-
-    private Connection plain() throws SQLException {
-        return DriverManager.getConnection(
-                "jdbc:sqlite:" + temp.resolve("plain.db") + "?foreign_keys=on&synchronous=off");
-    }
-
-    private void assertMembersMatchPlainSqlite() throws SQLException {
-        try (Connection plain = plain()) {
-            List<String> expected = contents(plain);
-            for (TestMember member : cluster.members()) {
-                try (Connection connection = connect(member)) {
-                    assertThat(contents(connection)).as(member.name()).isEqualTo(expected);
-                }
-            }
-        }
-    }
-
-    /** Runs a query on every member, asserts that the results are equal, and returns them. */
-    private List<String> rowsOnAllMembers(String query) throws SQLException {
-        List<List<String>> results = new ArrayList<>();
-        for (TestMember member : cluster.members()) {
-            try (Connection connection = connect(member)) {
-                results.add(rows(connection, query));
-            }
-        }
-        assertThat(results).as(query).containsOnly(results.get(0));
-        return results.get(0);
-    }
-
-    /** Returns the schema and all rows, except those of shadow tables, which depend on transaction boundaries, and ANALYZE's samples. */
-    private static List<String> contents(Connection connection) throws SQLException {
-        List<String> contents = rows(connection, "SELECT type, name, tbl_name, sql FROM sqlite_schema ORDER BY name");
-        for (String table : rows(
-                connection,
-                "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'virtual')"
-                        + " AND name NOT IN ('sqlite_schema', 'sqlite_stat4') ORDER BY name")) {
-            contents.add(table + ": " + rows(connection, "SELECT * FROM \"" + table + '"'));
-        }
-        return contents;
     }
 }
