@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** Takes a database of the native extension sqlite-vec through every way back in. */
-class VectorWaysBackIT extends SqlWaysBackTest {
+class VectorWaysBackIT extends SqlWaysBackIT {
     @Override
     List<SampleDatabase> samples() {
         return List.of(SampleDatabase.VECTORS);

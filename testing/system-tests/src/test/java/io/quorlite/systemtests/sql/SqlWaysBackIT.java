@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SafetyVerdict
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class SqlWaysBackTest {
+class SqlWaysBackIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int ONE_ROW_BYTES_MAX = 4 * 8192;
 
