@@ -57,7 +57,7 @@ class ArchitectureTest {
             storage.files:
             storage.sqlite:    storage.files
             storage.disk:      storage.files storage.sqlite
-            storage.directory: command kvstore.. mvcc raft.. sql.storage storage.. system
+            storage.directory: command kvstore.. membership mvcc raft.. sql.storage storage.. system
             kvstore..:         auth lease mvcc statemachine storage.bundle storage.files storage.sqlite system
             raft..:            membership.roles metrics storage.files
             raft.jraft:        raft.transport

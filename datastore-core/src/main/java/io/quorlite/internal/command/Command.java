@@ -103,4 +103,11 @@ public sealed interface Command
             }
         }
     }
+
+    /** Returns a command without its caller and its term. */
+    static Command unwrapped(Command command) {
+        return command instanceof Authenticated by
+                ? by.command()
+                : command instanceof InTerm bound ? unwrapped(bound.command()) : command;
+    }
 }

@@ -22,7 +22,7 @@ public final class VersionRecords {
         return records.get(VERSION).map(VersionRecords::decode);
     }
 
-    private static Release decode(SystemRecord record) {
+    public static Release decode(SystemRecord record) {
         String text = new String(record.value().unsafeArray(), StandardCharsets.UTF_8);
         return Release.of(text)
                 .orElseThrow(

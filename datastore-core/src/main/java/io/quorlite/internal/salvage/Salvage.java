@@ -91,7 +91,7 @@ public final class Salvage {
         long[] lastRestore = {0};
         raft.read(0, (index, term, entry) -> {
             if (SalvageReplay.commands(entry).stream()
-                    .map(SalvageReplay::unwrapped)
+                    .map(Command::unwrapped)
                     .anyMatch(RestoreStep.class::isInstance)) {
                 lastRestore[0] = index;
             }

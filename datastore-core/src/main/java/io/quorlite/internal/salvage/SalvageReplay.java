@@ -54,12 +54,6 @@ final class SalvageReplay {
                 : CommandCodec.decode(entry).stream().map(Proposal::command).toList();
     }
 
-    static Command unwrapped(Command command) {
-        return command instanceof Command.Authenticated by
-                ? by.command()
-                : command instanceof Command.InTerm bound ? unwrapped(bound.command()) : command;
-    }
-
     void apply(long entryIndex, long term, byte[] entry) {
         stopped |= entryIndex != index + 1;
         index = entryIndex;
@@ -71,7 +65,7 @@ final class SalvageReplay {
     }
 
     private void apply(KvStateMachine machine, Command command, long term) {
-        Command plain = unwrapped(command);
+        Command plain = Command.unwrapped(command);
         Txn txn = plain instanceof Command.Write write ? write.txn() : null;
         stopped |= plain instanceof RestoreStep || (txn != null && dependsOnLostValue(txn));
         if (!stopped || plain instanceof Command.SystemWrite || plain instanceof SqlEntry) {

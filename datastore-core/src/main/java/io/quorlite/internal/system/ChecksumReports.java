@@ -38,8 +38,12 @@ public record ChecksumReports(SortedSet<Long> members, SortedMap<Long, Integer> 
         String name = prefixOf(database) + Long.toHexString(member);
         return new SystemTxn(
                 List.of(new SystemTxn.Condition(name, 0)),
-                List.of(new SystemTxn.Change(
-                        name, checksum == null ? Bytes.EMPTY : Bytes.utf8(Long.toHexString(checksum)))));
+                List.of(new SystemTxn.Change(name, checksum == null ? Bytes.EMPTY : encode(checksum))));
+    }
+
+    /** Returns the value of a report. */
+    public static Bytes encode(long checksum) {
+        return Bytes.utf8(Long.toHexString(checksum));
     }
 
     /** Decodes the reports of one database. */

@@ -12,6 +12,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.HashResult;
+import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
@@ -119,6 +120,30 @@ class DirectoryOfVersion05Test {
         assertThat(new Salvage(directory).into(salvaged.resolve("new"), 42).databases())
                 .map(Losses.Database::name)
                 .containsExactly("unwritten");
+        QuorumLoss.forceNewGroup(directory, 42);
+        try (Datastore store = open()) {
+            assertThatThrownBy(() -> values(store, "unwritten", ITEMS)).hasMessageContaining("corrupt");
+        }
+    }
+
+    @ParameterizedTest(name = "salvage: {0}")
+    @ValueSource(booleans = {false, true})
+    void recoveryGivesRestoredDatabasesChecksumsAtOnce(boolean salvage, @TempDir Path old) throws Exception {
+        Fixtures.unzip("v5/killed.zip", salvage ? old : directory);
+        if (salvage) {
+            assertThat(new Salvage(old).into(directory, 42).databases()).isEmpty();
+        } else {
+            Files.delete(directory.resolve("db/sql/2.db-wal")); // leaves the conversion of "written" to the log
+            QuorumLoss.forceNewGroup(directory, 42);
+        }
+
+        assertThat(DatabaseHeader.positionOf(directory.resolve("db/sql/1.db"))).isNotNull();
+        try (Datastore store = open()) {
+            DatabasesTest.run(store, "unwritten", "INSERT INTO item VALUES ('late')");
+            assertThat(Files.size(directory.resolve("db/sql/1.db-wal"))).isLessThan(100_000);
+            assertThat(values(store, "unwritten", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "late 4");
+            assertThat(values(store, "written", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "first 5");
+        }
     }
 
     /** {@code golden/v6/README.md} describes the fixture. */

@@ -19,10 +19,12 @@ import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -130,6 +132,37 @@ public final class SqlFile {
                 DatabaseFiles.syncDirectory(copy);
             }
         });
+    }
+
+    /**
+     * Does {@link #attach} atomically for a stopped member's file, if release 0.5 or earlier restored that file and no
+     * write has changed it. Needs disk space for a copy.
+     *
+     * @param groupCount the number of commit groups that the file must have
+     * @param confirmed tests the checksum of the file's pages; the file stays unchanged if the test fails
+     */
+    public static void attachIfRestored(Path file, long groupCount, LongPredicate confirmed) throws IOException {
+        if (!Files.exists(file)
+                || DatabaseFiles.sibling(file, "-wal").toFile().length() > 0
+                || DatabaseHeader.positionOf(file) != null) {
+            return;
+        }
+        CommitGroupPosition position = position(file);
+        if (position == null || !position.isRestored() || position.sequence() != groupCount) {
+            return;
+        }
+        Path copy = DatabaseFiles.sibling(file, ".copy");
+        try {
+            DatabaseCopies.requireSpace(Files.size(file), file.toAbsolutePath().resolveSibling(""));
+            Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+            if (confirmed.test(PageChecksums.ofBase(copy))) {
+                var unused = verify(copy, Throttle.none());
+                attach(copy);
+                DatabaseFiles.replace(copy, file);
+            }
+        } finally {
+            Files.deleteIfExists(copy);
+        }
     }
 
     private static Connection open(Path file, boolean durable) throws SQLException {

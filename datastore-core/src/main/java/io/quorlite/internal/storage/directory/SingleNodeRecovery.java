@@ -66,6 +66,7 @@ final class SingleNodeRecovery {
         stepHook.passed("database");
         StoppedMember member = log(data);
         CommitGroupRecount.run(data, member, position.appliedIndex());
+        SurvivorChecksums.add(data, member, position.appliedIndex());
         // a directory without a log comes from a restore, which has skipped revisions already
         member.becomeSurvivor(
                 position.appliedIndex(),
