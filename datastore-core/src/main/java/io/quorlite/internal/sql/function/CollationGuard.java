@@ -25,7 +25,7 @@ import org.sqlite.SQLiteException;
  */
 public final class CollationGuard {
     /** The limit on the heap that the comparisons of all running statements in this process retain. */
-    private static final long RETAINED_BYTES_MAX = HeapBudget.bytes() / 4;
+    public static final long RETAINED_BYTES_MAX = HeapBudget.bytes() / 4;
 
     private static final AtomicLong RETAINED_IN_PROCESS = new AtomicLong();
 
@@ -37,12 +37,18 @@ public final class CollationGuard {
 
     private final SQLiteConnection connection;
     private final StatementLimits limits;
+    private final long retainedBytesMax;
     private long countedBytes; // this connection's share of RETAINED_IN_PROCESS
     private long uncountedBytes;
     private boolean stepping;
     private @Nullable SqlFailure failure;
 
     public CollationGuard(SQLiteConnection connection, StatementLimits limits) {
+        this(connection, limits, RETAINED_BYTES_MAX);
+    }
+
+    public CollationGuard(SQLiteConnection connection, StatementLimits limits, long retainedBytesMax) {
+        this.retainedBytesMax = retainedBytesMax;
         this.connection = connection;
         this.limits = limits;
     }
@@ -74,12 +80,12 @@ public final class CollationGuard {
         long total = RETAINED_IN_PROCESS.addAndGet(uncountedBytes);
         countedBytes += uncountedBytes;
         uncountedBytes = 0;
-        if (total > RETAINED_BYTES_MAX) {
+        if (total > retainedBytesMax) {
             fail(
                     new SqlFailure(
                             SqlFailure.Kind.TOO_LARGE,
                             "comparisons with the application's collation " + name + " need more than "
-                                    + RETAINED_BYTES_MAX
+                                    + retainedBytesMax
                                     + " bytes of heap, the limit for all running statements; sort or insert fewer rows in one statement, create the index before the rows, or increase the heap"));
         }
     }

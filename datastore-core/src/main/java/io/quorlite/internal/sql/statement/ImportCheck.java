@@ -69,10 +69,19 @@ public final class ImportCheck {
     private static final Pattern MISSING_EXTENSION =
             Pattern.compile("(no such|unknown) (module|function|collation|tokenizer)");
 
+    private static final String TABLES_BY_ROOT =
+            "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage ";
+
     private final SqlExtensions extensions;
+    private final long collationBytesMax;
     private volatile boolean cancelled;
 
     public ImportCheck(SqlExtensions extensions) {
+        this(extensions, CollationGuard.RETAINED_BYTES_MAX);
+    }
+
+    ImportCheck(SqlExtensions extensions, long collationBytesMax) {
+        this.collationBytesMax = collationBytesMax;
         this.extensions = extensions;
     }
 
@@ -135,7 +144,7 @@ public final class ImportCheck {
         try (SQLiteConnection connection = (SQLiteConnection) new SQLiteConfig().createConnection(url);
                 SqlWriter writer = new SqlWriter(connection, SqlExtensions.NONE, new WriterFlags());
                 Statement statement = writer.connection().createStatement()) {
-            CollationGuard collations = new CollationGuard(connection, writer.limits());
+            CollationGuard collations = new CollationGuard(connection, writer.limits(), collationBytesMax);
             extensions.register(connection, collations);
             ProgressHandler.setHandler(connection, STEPS_PER_CANCEL_CHECK, new ProgressHandler() {
                 @Override
@@ -154,20 +163,33 @@ public final class ImportCheck {
             guarded(collations, () -> checkPages(connection));
             for (String table :
                     texts(connection, "SELECT DISTINCT tbl_name FROM main.sqlite_schema WHERE type = 'index'")) {
-                try {
-                    guarded(collations, () -> checkIndexes(connection, table));
-                } catch (SQLException e) {
-                    // A backup must stay restorable if an index is too large to check with an application's collation.
-                    SqlFailure limit = writer.limits().explain(SqliteError.of(e));
-                    if (!restores || limit == null || limit.kind() != SqlFailure.Kind.TOO_LARGE) {
-                        throw e;
-                    }
-                }
+                // An export or a backup must load even if only the first rows of a table can be compared.
+                var unused = completes(collations, writer.limits(), () -> checkIndexes(connection, table));
             }
             if (!restores) {
                 checkReadable(connection);
-                guarded(collations, () -> checkForeignKeys(connection));
+                if (!completes(collations, writer.limits(), () -> checkForeignKeys(connection))) {
+                    throw rejected(
+                            SQLiteErrorCode.SQLITE_CONSTRAINT_FOREIGNKEY,
+                            "its foreign keys cannot be checked, because their comparisons with an application's collation"
+                                    + " need more than " + collationBytesMax + " bytes; increase the leader's heap");
+                }
             }
+        }
+    }
+
+    /** Runs a check, and returns false if it reaches the heap limit of collations before it finds a fault. */
+    private static boolean completes(CollationGuard collations, StatementLimits limits, Check check)
+            throws SQLException, SqlFailure {
+        try {
+            guarded(collations, check);
+            return true;
+        } catch (SQLException e) {
+            SqlFailure limit = limits.explain(SqliteError.of(e));
+            if (limit == null || limit.kind() != SqlFailure.Kind.TOO_LARGE) {
+                throw e;
+            }
+            return false;
         }
     }
 
@@ -186,13 +208,17 @@ public final class ImportCheck {
 
     /** Rejects a virtual table or a value that the cluster could store, but that no client could read. */
     private static void checkReadable(Connection connection) throws SQLException, SqlFailure {
-        String tables = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage ";
-        for (String table : texts(connection, tables + "= 0")) {
+        for (String table : texts(connection, TABLES_BY_ROOT + "= 0")) {
             connection
                     .prepareStatement("SELECT 1 FROM main." + quoted(table, "\""))
                     .close();
         }
-        for (String table : texts(connection, tables + "> 0")) {
+        requireReadableValues(connection);
+    }
+
+    /** Rejects a stored value above the size limit. Evaluates nothing in the schema, so any connection gives the same result. */
+    public static void requireReadableValues(Connection connection) throws SQLException, SqlFailure {
+        for (String table : texts(connection, TABLES_BY_ROOT + "> 0")) {
             List<String> columns =
                     texts(connection, "SELECT name FROM pragma_table_info(" + quoted(table, "'") + ", 'main')");
             String largest = columns.stream()
@@ -290,6 +316,13 @@ public final class ImportCheck {
             }
         }
         return texts;
+    }
+
+    /** Rejects the file if SQLite's error {@code message} says that the node lacks an extension. */
+    public static void rejectIfExtensionIsMissing(String message) throws SqlFailure {
+        if (MISSING_EXTENSION.matcher(message).find()) {
+            throw rejected(message);
+        }
     }
 
     private static SqlFailure rejected(String reason) {

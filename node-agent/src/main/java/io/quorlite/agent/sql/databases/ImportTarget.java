@@ -107,6 +107,33 @@ final class ImportTarget implements AutoCloseable {
                 failure -> String.valueOf(failure.getSQLState()).startsWith("23"));
     }
 
+    /** Runs a statement on the leader and rolls it back. Returns the statement's error message, or null if it succeeded. */
+    @Nullable String errorOf(String sql) throws SQLException {
+        try {
+            withRetries(
+                    target -> {
+                        target.setAutoCommit(false);
+                        try (Statement statement = target.createStatement()) {
+                            statement.execute(sql);
+                        } finally {
+                            close(); // rolls back
+                        }
+                    },
+                    failure -> false);
+            return null;
+        } catch (SQLException e) {
+            if (isTransient(e)) {
+                throw e;
+            }
+            return e.getMessage();
+        }
+    }
+
+    private static boolean isTransient(SQLException failure) {
+        String state = String.valueOf(failure.getSQLState());
+        return state.startsWith("08") || state.startsWith("40");
+    }
+
     /** Returns whether the cluster can import a SQLite file by an upload of its raw pages, rather than row by row. */
     boolean acceptsPages() throws SQLException {
         try {
@@ -204,7 +231,7 @@ final class ImportTarget implements AutoCloseable {
                     end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);
                 }
                 String state = String.valueOf(e.getSQLState());
-                if (!state.startsWith("08") && !state.startsWith("40") || System.nanoTime() > end) {
+                if (!isTransient(e) || System.nanoTime() > end) {
                     throw e;
                 }
                 outcomeUnknown |= state.equals(OUTCOME_UNKNOWN);

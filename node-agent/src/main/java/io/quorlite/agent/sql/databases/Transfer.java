@@ -3,7 +3,12 @@ package io.quorlite.agent.sql.databases;
 import io.quorlite.agent.sql.databases.SqliteFile.Schema;
 import io.quorlite.agent.sql.shell.Names;
 import io.quorlite.agent.sql.shell.SqlErrors;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.ImportCheck;
 import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.ImportStatements;
+import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
@@ -127,8 +132,9 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** Uploads the file. Also checks its foreign keys, because a leader of 0.5 or earlier leaves that to the client. */
+    /** Uploads the file. Also checks its values, modules and foreign keys, because a leader of 0.5 or earlier leaves that to the client. */
     private void copyPages() throws SQLException, IOException {
+        requireReadable();
         boolean enforced = source.enforcesForeignKeys();
         boolean locally = source.canCheckForeignKeys();
         if (enforced && locally) {
@@ -137,6 +143,28 @@ public final class Transfer implements AutoCloseable {
         target.upload(source.compact(), progress);
         if (enforced && !locally) {
             rejectOrphansIn(target.text("PRAGMA foreign_key_check"));
+        }
+    }
+
+    private void requireReadable() throws SQLException {
+        try {
+            ImportCheck.requireReadableValues(source.connection());
+            for (String table : schema.opaque()) {
+                String sql = source.text("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = '"
+                        + table.replace("'", "''") + "'");
+                // Other errors are ignored, because a module may need tables that are not uploaded yet.
+                String error =
+                        target.errorOf(SqlText.split(String.valueOf(sql)).get(0).sql());
+                if (error != null) {
+                    ImportCheck.rejectIfExtensionIsMissing(error);
+                }
+            }
+        } catch (SqlFailure e) {
+            throw new SQLException(
+                    e.getMessage(),
+                    SessionException.ofSqlite(e.code(), e.getMessage()).sqlState(),
+                    e.code(),
+                    e);
         }
     }
 
@@ -209,6 +237,7 @@ public final class Transfer implements AutoCloseable {
         if (source.text("SELECT name FROM sqlite_schema WHERE name = 'sqlite_stat1'") != null) {
             target.execute("ANALYZE");
         }
+        target.execute(ImportStatements.ROWS_COPIED);
         for (String number : List.of("user_version", "application_id")) {
             String value = source.text("PRAGMA " + number);
             if (value != null && !value.equals("0")) {

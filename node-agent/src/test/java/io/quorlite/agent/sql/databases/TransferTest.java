@@ -262,8 +262,10 @@ class TransferTest {
         }
     }
 
-    @Test
-    void nodeRejectsImportButAcceptsRestoreIfItLacksModule() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeRejectsImportButAcceptsRestoreIfItLacksModule(boolean oldLeader) throws Exception {
+        target = oldLeader ? withOldLeader(DataSource.class, target) : target;
         write("""
                 CREATE TABLE v_rows AS SELECT 7 AS a;
                 PRAGMA writable_schema = ON;
@@ -306,7 +308,7 @@ class TransferTest {
         write("CREATE TABLE p(id INTEGER PRIMARY KEY);\nCREATE TABLE c(b, a " + key
                 + " REFERENCES p);\nINSERT INTO c(b) VALUES (6)");
         if (oldLeader) {
-            target = withoutKeyCheck(DataSource.class, target);
+            target = withOldLeader(DataSource.class, target);
         }
         assertThatThrownBy(this::importFile)
                 .hasMessageContaining("c violates a foreign key")
@@ -315,12 +317,12 @@ class TransferTest {
         assertThat(value("SELECT count(*) FROM sqlite_schema")).isEqualTo(tablesLeft);
     }
 
-    /** Imitates a leader of 0.5 by turning an import into a restore, which checks no foreign keys. */
-    private static <T> T withoutKeyCheck(Class<T> type, T real) {
+    /** Imitates a leader of 0.5 by turning an import into a restore, which checks no foreign keys, sizes or modules. */
+    private static <T> T withOldLeader(Class<T> type, T real) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
             boolean finishes = args != null && ImportStatements.FINISH.equals(args[0]);
             Object result = method.invoke(real, finishes ? new Object[] {ImportStatements.REPLACE} : args);
-            return result instanceof Connection opened ? withoutKeyCheck(Connection.class, opened) : result;
+            return result instanceof Connection opened ? withOldLeader(Connection.class, opened) : result;
         }));
     }
 
@@ -516,7 +518,8 @@ class TransferTest {
 
     @Test
     @Full
-    void rejectsValueThatNoClientCouldRead() throws Exception {
+    void rejectsValueThatNoClientCouldReadEvenIfLeaderDoesNot() throws Exception {
+        target = withOldLeader(DataSource.class, target);
         write("CREATE TABLE a(x);\nINSERT INTO a VALUES (zeroblob(67108865))");
         assertThatThrownBy(this::importFile)
                 .hasMessageContaining("a value in column x of table a is too large: 67108865 bytes");

@@ -10,6 +10,9 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,6 +67,12 @@ class ReplacedDatabaseTest {
         node.ok("sql", "export", "shop", file);
         node.ok("sql", "import", file, "shop2");
         node.ok("restore", backup, "--database", "shop", "--yes", "--no-undo");
+        String wide = cluster.folder().resolve("utf16.db").toString();
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + wide);
+                Statement statement = connection.createStatement()) {
+            statement.executeUpdate("PRAGMA encoding = 'UTF-16'; CREATE TABLE t AS SELECT 1");
+        }
+        node.ok("sql", "import", wide, "shop3");
         node.ok("sql", "drop", "shop2", "--yes");
         Path log = node.directory().resolve("node.log");
         Waiting.until("the last line", LIMIT, () -> Files.readString(log).contains("object=name:shop2"));
@@ -75,7 +84,9 @@ class ReplacedDatabaseTest {
                         "action=sql/create object=database:shop outcome=ok",
                         "action=sql/create object=database:shop2 outcome=ok",
                         "action=sql/import object=database:shop2 outcome=ok",
-                        "action=sql/replace object=database:shop outcome=ok");
+                        "action=sql/replace object=database:shop outcome=ok",
+                        "action=sql/create object=database:shop3 outcome=ok",
+                        "action=sql/import object=database:shop3 outcome=ok");
     }
 
     private String createAndBackUp(String database) throws Exception {

@@ -1,0 +1,77 @@
+package io.quorlite.internal.sql.statement;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.function.ApplicationExtensions;
+import io.quorlite.internal.storage.sqlite.DatabasePages;
+import io.quorlite.testing.Full;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.sqlite.Collation;
+
+/** Tests files that exceed a limit, such as the heap for comparisons with an application's collation. */
+class ImportCheckTest {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "'', true", "WITHOUT ROWID, false", "WITHOUT ROWID, true"})
+    void acceptsLargeIndex(String options, boolean restores) throws Exception {
+        write(options, "");
+        assertThatCode(() -> check(Comparator.naturalOrder(), restores)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void rejectsLargeIndexThatHasAnotherOrder() throws Exception {
+        write("", "");
+        assertThatThrownBy(() -> check(Comparator.reverseOrder(), false)).hasMessageContaining("run REINDEX");
+    }
+
+    @Test
+    void rejectsForeignKeysThatItCannotCheck() throws Exception {
+        write("", "CREATE TABLE c(a REFERENCES t); INSERT INTO c SELECT a FROM t");
+        assertThatThrownBy(() -> check(Comparator.naturalOrder(), false))
+                .hasMessageContaining("foreign keys cannot be checked");
+    }
+
+    @Test
+    @Full
+    void rejectsValueThatNoClientCouldRead() throws Exception {
+        write("WITHOUT ROWID", "CREATE TABLE large AS SELECT zeroblob(67108865) AS x");
+        assertThatThrownBy(() -> check(Comparator.naturalOrder(), false))
+                .hasMessageContaining("too large: 67108865 bytes");
+    }
+
+    private void check(Comparator<String> order, boolean restores) throws SqlFailure {
+        new ImportCheck(new ApplicationExtensions(List.of(), Map.of("own", order), List.of()), 1 << 20)
+                .run(folder.resolve("file.db"), restores);
+    }
+
+    private void write(String tableOptions, String script) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("file.db"));
+                Statement statement = connection.createStatement()) {
+            Collation.create(connection, "own", new Collation() {
+                @Override
+                protected int xCompare(String left, String right) {
+                    return left.compareTo(right);
+                }
+            });
+            statement.executeUpdate("PRAGMA page_size = " + DatabasePages.BYTES + "; PRAGMA auto_vacuum = INCREMENTAL;"
+                    + " CREATE TABLE t(a TEXT COLLATE own PRIMARY KEY) " + tableOptions
+                    + "; WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2000)"
+                    + " INSERT INTO t SELECT printf('%300d', i) FROM n;" + script);
+        }
+    }
+}
