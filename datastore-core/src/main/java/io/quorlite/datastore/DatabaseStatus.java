@@ -9,6 +9,6 @@ package io.quorlite.datastore;
  *     installed another member's snapshot. Also set while the members cannot agree on a database that an earlier
  *     release restored; that database rejects only writes
  * @param lacksRoom whether the member has paused the database. The cause is a full disk, a hung statement or an error, which
- *     the member logs
+ *     the member logs. Also set while a cancelled query hangs, although the database then serves other clients
  */
 public record DatabaseStatus(String name, long bytes, long lagEntries, boolean needsCopy, boolean lacksRoom) {}

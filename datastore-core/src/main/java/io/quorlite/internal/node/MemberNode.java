@@ -528,8 +528,11 @@ public final class MemberNode implements AutoCloseable {
         if (logMayBeWriting) {
             log.error(
                     "{} stays locked until this process exits: the Raft log may still write to it", config.directory());
-        } else {
+        } else if (sql.replicas().released().isDone()) {
             step(failures, directory::close);
+        } else {
+            log.error("{} stays locked until a hung SQL statement returns or this process exits", config.directory());
+            var unused = sql.replicas().released().thenRun(() -> step(new ArrayList<>(), directory::close));
         }
         if (failures.isEmpty()) {
             log.info(

@@ -10,6 +10,7 @@ import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.replication.CommittedEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Applies the Raft log to the SQL databases, after the key-value store has applied it. The key-value store records
@@ -182,6 +183,11 @@ public final class SqlLogDispatcher implements AutoCloseable {
     /** Stops writing to the SQL databases after the writes in progress, because the member has failed. */
     public void stop() {
         databases.stop();
+    }
+
+    /** Returns {@link SqlDatabases#released}. */
+    public CompletableFuture<?> released() {
+        return databases.released();
     }
 
     @Override

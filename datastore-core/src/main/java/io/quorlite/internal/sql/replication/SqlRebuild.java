@@ -81,7 +81,7 @@ public final class SqlRebuild implements AutoCloseable {
      * a snapshot or is paused. Call it every {@link #TICK_MILLIS}. Does not block.
      */
     public void tick() {
-        databases.checkWriters(replication.isLeader());
+        databases.checkStatements(replication.isLeader());
         if (state.outOfService() != null) {
             return; // the key-value database is being rebuilt, and its snapshot replaces all SQL databases too
         }

@@ -103,7 +103,7 @@ public final class DatabaseCatalog {
                         database.bytes(),
                         open.lag(database),
                         database.needsSnapshot() || database.restored().isDenied(),
-                        database.isPaused()));
+                        database.isPaused() || database.hasHungReader()));
             }
         }
         return all;

@@ -529,11 +529,20 @@ public final class LocalSession implements Session {
         }
     }
 
-    /** Cancels the running call and rejects further calls, because the database is closing on this member. */
-    void end() {
+    /** Rejects further calls, because the database is closing. If a call is running, cancels it and returns false. */
+    boolean tryEnd() {
         ended = true;
-        cancelAndAbort("the database was closed on this member, and the transaction was rolled back; retry it on"
-                + " another member");
+        if (!calls.tryLock()) {
+            session.cancel();
+            return false;
+        }
+        try {
+            abort("the database was closed on this member, and the transaction was rolled back; retry it on"
+                    + " another member");
+            return true;
+        } finally {
+            calls.unlock();
+        }
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.quorlite.internal.sql.session;
 
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -10,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,7 @@ public final class OpenSessions implements AutoCloseable {
     static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
     private static final long CHECK_INTERVAL_SECONDS = 30;
+    private static final long CANCEL_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private volatile SessionMemory memory = SessionMemory.OF_PROCESS;
     private final Executor threads;
@@ -111,12 +115,24 @@ public final class OpenSessions implements AutoCloseable {
     /** Cancels the sessions' running calls. Their later calls fail because the database is closed. */
     @Override
     public void close() {
+        var unused = closeWithin(Long.MAX_VALUE);
+    }
+
+    /** Closes like {@link #close}, but returns false if a call is still running after {@code nanosMax}. May be repeated. */
+    public boolean closeWithin(long nanosMax) {
         synchronized (this) {
             closed = true;
             if (idleCheck != null) {
                 idleCheck.cancel(false);
             }
         }
-        open.forEach(LocalSession::end);
+        List<LocalSession> running = new ArrayList<>(open);
+        running.removeIf(LocalSession::tryEnd);
+        long sinceNanos = System.nanoTime();
+        while (!running.isEmpty() && System.nanoTime() - sinceNanos < nanosMax) {
+            LockSupport.parkNanos(CANCEL_AGAIN_NANOS);
+            running.removeIf(LocalSession::tryEnd);
+        }
+        return running.isEmpty();
     }
 }

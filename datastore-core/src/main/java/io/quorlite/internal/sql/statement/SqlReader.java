@@ -59,6 +59,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     private long seed;
     private SessionState sessionState = new SessionState(0, 0);
     private boolean running; // guarded by context
+    private long cancelledChecks; // guarded by context
     private volatile boolean
             interruptRequested; // whether to interrupt the running query; written while synchronized on context
 
@@ -375,7 +376,15 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     private void setRunning(boolean now) {
         synchronized (context) {
             running = now;
+            cancelledChecks = 0;
             interruptRequested = false;
+        }
+    }
+
+    /** Returns how often this method was called since the running query's cancellation. May be called from any thread. */
+    long checkCancelled() {
+        synchronized (context) {
+            return interruptRequested ? ++cancelledChecks : 0;
         }
     }
 

@@ -296,11 +296,7 @@ public final class SqlReaders implements AutoCloseable {
      */
     @Override
     public void close() {
-        synchronized (idle) {
-            closed = true;
-            idle.forEach(SqlReaders::close);
-            idle.clear();
-        }
+        stopLending();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
         boolean all = false;
         while (!all && System.nanoTime() < end) {
@@ -319,6 +315,25 @@ public final class SqlReaders implements AutoCloseable {
                     "a read transaction is still running {} s after its database began to close; leaving its"
                             + " connection open",
                     WAIT_SECONDS_MAX);
+        }
+    }
+
+    /** Closes the idle connections, and each borrowed one when it is returned. */
+    public void stopLending() {
+        synchronized (idle) {
+            closed = true;
+            idle.forEach(SqlReaders::close);
+            idle.clear();
+        }
+    }
+
+    /** Returns the highest number of these checks through which one query has ignored its cancellation. Call it every second. */
+    public long checkCancelled() {
+        synchronized (idle) {
+            return borrowed.keySet().stream()
+                    .mapToLong(connection -> connection.reader().checkCancelled())
+                    .max()
+                    .orElse(0);
         }
     }
 

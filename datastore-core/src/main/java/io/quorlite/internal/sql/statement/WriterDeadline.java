@@ -21,6 +21,7 @@ public final class WriterDeadline {
     private long nanosMax;
     private long overdueChecks;
     private boolean running;
+    private boolean replaying; // a replay is never interrupted, but can hang
     private boolean interrupted;
 
     WriterDeadline(SQLiteConnection connection) {
@@ -33,8 +34,8 @@ public final class WriterDeadline {
     }
 
     synchronized void setRunning(boolean now) {
-        notifyAll();
         running = now;
+        replaying = false;
         interrupted = false;
         overdueChecks = 0;
         if (now) {
@@ -43,13 +44,20 @@ public final class WriterDeadline {
         }
     }
 
+    /** Starts the clock for a statement that cannot be interrupted, so that {@link #isHung} covers it. */
+    public synchronized void beginReplay() {
+        setRunning(true);
+        replaying = true;
+    }
+
+    /** Returns whether a statement is running that may be interrupted. */
     synchronized boolean isRunning() {
-        return running;
+        return running && !replaying;
     }
 
     /** Returns whether the running statement was interrupted or has timed out. */
     synchronized boolean isCancelled() {
-        return interrupted || isOverdue();
+        return interrupted || (!replaying && isOverdue());
     }
 
     private boolean isOverdue() {
@@ -57,7 +65,7 @@ public final class WriterDeadline {
     }
 
     synchronized void interrupt() throws SQLException {
-        if (running) {
+        if (isRunning()) {
             interrupted = true;
             connection.getDatabase().interrupt();
         }
@@ -67,21 +75,17 @@ public final class WriterDeadline {
     public synchronized void check() throws SQLException {
         if (isOverdue()) {
             overdueChecks++;
-            notifyAll();
             interrupt();
         }
     }
 
-    /** Waits until no statement is running. Returns false as soon as {@link #check} finds the statement hung. */
-    public synchronized boolean awaitEnd() throws InterruptedException {
-        while (running && !isHung()) {
-            wait();
-        }
-        return !running;
-    }
-
     /** Returns whether the running statement has ignored its timeout, for example in a function that does not return. */
     public synchronized boolean isHung() {
-        return overdueChecks > GRACE_CHECKS + TimeUnit.NANOSECONDS.toSeconds(nanosMax / 10);
+        return overdueChecks > graceChecks(nanosMax);
+    }
+
+    /** Returns for how many checks a statement may ignore its interrupt before it counts as hung. */
+    public static long graceChecks(long statementTimeoutNanos) {
+        return GRACE_CHECKS + TimeUnit.NANOSECONDS.toSeconds(statementTimeoutNanos / 10);
     }
 }

@@ -4,6 +4,7 @@ package io.quorlite.internal.sql.statement;
 public final class WriterFlags {
     private volatile boolean discarding;
     private volatile boolean ending;
+    private volatile long graceNanos;
 
     /**
      * Sets whether the open SQLite transaction is about to be rolled back as a whole, so that the thread that is
@@ -17,9 +18,18 @@ public final class WriterFlags {
         return discarding;
     }
 
-    /** Aborts the application of log entries from now on, because the database is closing. */
-    public void end() {
+    /**
+     * Aborts the application of log entries from now on, because the database is closing.
+     *
+     * @param clientGraceNanos how long an interrupted client may take to release the write connection
+     */
+    public void end(long clientGraceNanos) {
+        graceNanos = clientGraceNanos;
         ending = true;
+    }
+
+    public long graceNanos() {
+        return graceNanos;
     }
 
     public boolean isEnding() {

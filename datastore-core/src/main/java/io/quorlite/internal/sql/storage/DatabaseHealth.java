@@ -31,6 +31,8 @@ final class DatabaseHealth implements Consumer<Throwable> {
     private volatile @Nullable Throwable suspendedBy;
     private volatile long suspendedNanos;
     private volatile boolean isOutOfSpace;
+    private volatile boolean hasHungReader;
+    private volatile boolean abandoned;
 
     /**
      * Creates the state of a healthy replica.
@@ -51,7 +53,9 @@ final class DatabaseHealth implements Consumer<Throwable> {
      */
     @Override
     public void accept(Throwable error) {
-        if (error instanceof CorruptDatabaseException) {
+        if (abandoned) {
+            log.debug("an error in an abandoned file of the SQL database {}", Long.toHexString(id), error);
+        } else if (error instanceof CorruptDatabaseException) {
             markNeedsSnapshot("is corrupt: " + error.getMessage());
         } else if (isDiskError(error)) {
             fatal.accept(error);
@@ -92,12 +96,35 @@ final class DatabaseHealth implements Consumer<Throwable> {
     /** Logs a hung statement if it is new, and suspends the database unless this member leads. */
     void reportHungWriter(boolean isNew, boolean leads) {
         String reason = "a statement hangs beyond its timeout, probably in an application's function or an extension;"
-                + " the database resumes after the statement returns, or after the process is killed and started again";
+                + " the database resumes after the statement returns, or after the process is restarted";
         if (!leads && !isSuspended()) {
             suspend(new TimeoutException(reason));
         } else if (isNew) {
             log.error("the SQL database {} accepts no writes on this member: {}", Long.toHexString(id), reason);
         }
+    }
+
+    void setHungReader(boolean hangs) {
+        if (hangs && !hasHungReader) {
+            log.error(
+                    "a query in the SQL database {} hangs after its cancellation, probably in an application's function or"
+                            + " an extension; the WAL grows until the query returns or the process is restarted",
+                    Long.toHexString(id));
+        }
+        hasHungReader = hangs;
+    }
+
+    boolean hasHungReader() {
+        return hasHungReader;
+    }
+
+    /** Ignores all further errors, because only a hung statement still uses the file. */
+    void markAbandoned() {
+        log.error(
+                "a statement in the SQL database {} hangs while the database closes; its file stays open until the statement"
+                        + " returns or the process exits",
+                Long.toHexString(id));
+        abandoned = true;
     }
 
     boolean isSuspended() {

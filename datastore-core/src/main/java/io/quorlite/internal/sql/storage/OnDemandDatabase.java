@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.pages.PageScrub;
 import io.quorlite.internal.sql.statement.SqlQuota;
+import io.quorlite.internal.sql.statement.WriterDeadline;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
@@ -303,20 +304,11 @@ final class OnDemandDatabase {
         }
     }
 
-    /** Waits for the running write statement, and fails if it hangs: the file cannot be closed while SQLite uses it. */
-    void awaitReplaceable() throws IOException {
+    /** Detects a query that ignores its cancellation. The database keeps serving, so a reader cannot take it down. */
+    void checkReaders() {
         OpenDatabase now = open;
-        try {
-            if (now != null && !now.scheduler().deadline().awaitEnd()) {
-                throw new IOException(
-                        "cannot install the snapshot: a statement in the SQL database " + Long.toHexString(id)
-                                + " hangs beyond its timeout, probably in an application's function or an extension;"
-                                + " kill the process and start it again");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for a statement in " + path, e);
-        }
+        health.setHungReader(now != null
+                && now.readers().checkCancelled() > WriterDeadline.graceChecks(environment.statementNanosMax()));
     }
 
     boolean hasHungWriter() {
@@ -411,9 +403,9 @@ final class OnDemandDatabase {
     }
 
     /** Aborts the log entry that is being applied, if there is one, because the database is closing. */
-    synchronized void abortApplying() {
+    synchronized void abortApplying(long clientGraceNanos) {
         if (open != null) {
-            open.replica().flags().end();
+            open.replica().flags().end(clientGraceNanos);
         }
     }
 

@@ -15,6 +15,7 @@ import io.quorlite.internal.sql.session.OpenSessions;
 import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.write.CommitGroupLog;
+import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
@@ -123,6 +124,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     private final OnDemandDatabase file;
     private final CommitGroupApplier applier;
     private final TableChanges changes;
+    private final DatabaseCloser closer;
     private volatile long servingFrom;
 
     /**
@@ -177,6 +179,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                 sessions::isEmpty,
                 beforeOpen,
                 () -> sessions.expireIdle(BLOCKING_IDLE_NANOS));
+        this.closer = new DatabaseCloser(file, queue, sessions, health);
         this.changes = new TableChanges(environment.threads());
         this.applier = new CommitGroupApplier(file, queue, staged, health, environment.applySpace(), changes);
     }
@@ -388,9 +391,16 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return health.isOutOfSpace() || health.isSuspended() || file.hasHungWriter();
     }
 
+    /** Returns whether a query has ignored its cancellation. The database still serves other clients. */
+    public boolean hasHungReader() {
+        return health.hasHungReader();
+    }
+
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
     public boolean isResumeDue() {
-        return !file.hasHungWriter() && (health.isSuspended() ? health.isRetryDue() : applier.hasSpaceToResume());
+        return !file.hasHungWriter()
+                && released().isDone()
+                && (health.isSuspended() ? health.isRetryDue() : applier.hasSpaceToResume());
     }
 
     /**
@@ -529,10 +539,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
 
     /** Closes the database after a disk error, without writing to its file again. */
     void abandon() {
-        OpenDatabase ended = end();
-        if (ended != null) {
-            LargeStack.run(ended.replica()::abandon);
-        }
+        end(WritableReplica::abandon);
         applier.discardAll();
     }
 
@@ -548,26 +555,19 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * newly arriving commit groups are still buffered, for that new instance.
      */
     void closeForReplacement() {
-        OpenDatabase ended = end();
-        if (ended != null) {
-            LargeStack.run(ended.replica()::close);
+        end(WritableReplica::close);
+    }
+
+    private void end(Consumer<WritableReplica> closeFile) {
+        try {
+            closer.close(closeFile);
+        } finally {
+            changes.close();
         }
     }
 
-    private @Nullable OpenDatabase end() {
-        queue.stop();
-        file.abortApplying();
-        queue.close();
-        OpenDatabase ended = file.detach();
-        if (ended != null) {
-            ended.scheduler().retire(); // wakes the clients that wait for replication
-        }
-        sessions.close();
-        changes.close();
-        if (ended != null) {
-            ended.readers().close();
-            file.awaitPersisted();
-        }
-        return ended;
+    /** Returns a future that is incomplete while a hung statement keeps the file of this closed database open. */
+    CompletableFuture<Boolean> released() {
+        return closer.released();
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,7 @@ public final class SqlDatabases implements AutoCloseable {
     private volatile boolean stopped;
     private volatile boolean closing;
     private volatile @Nullable SqlDatabase renewing; // a database that is being reopened and is not in the map yet
+    private volatile CompletableFuture<?> released = CompletableFuture.allOf();
     private long latestTerm;
     private long leadingTerm; // 0 unless this member is the leader
 
@@ -231,20 +233,8 @@ public final class SqlDatabases implements AutoCloseable {
      * Installs verified snapshots, by database id, replacing any existing files. The databases serve no client until
      * {@link #begin}. A crash may leave only some replaced, which is safe because each database file records its own
      * applied log index.
-     *
-     * @throws IOException also if a write hangs in one of the databases; nothing has been replaced in that case
      */
-    public void replace(Map<Long, Path> copies) throws IOException {
-        for (long id : copies.keySet()) {
-            SqlDatabase replaced = databases.get(id);
-            if (replaced != null) {
-                replaced.file().awaitReplaceable();
-            }
-        }
-        replaceFiles(copies);
-    }
-
-    private synchronized void replaceFiles(Map<Long, Path> copies) throws IOException {
+    public synchronized void replace(Map<Long, Path> copies) throws IOException {
         for (Map.Entry<Long, Path> copy : copies.entrySet()) {
             SqlDatabase replaced = databases.remove(copy.getKey());
             if (replaced != null) {
@@ -308,6 +298,8 @@ public final class SqlDatabases implements AutoCloseable {
         if (copy != null) {
             installed.add(id);
             DatabaseFiles.replace(copy, directory.file(id));
+        } else if (!old.released().isDone()) {
+            return; // the database stays paused until its hung statement returns
         }
         SqlDatabase renewed = old.successor(dispatched);
         renewed.loadPosition();
@@ -478,9 +470,12 @@ public final class SqlDatabases implements AutoCloseable {
         databases.values().forEach(SqlDatabase::retryCheckpoint);
     }
 
-    /** Detects the write connections that hang in a statement. Call it every second. Does not block. */
-    public void checkWriters(boolean leads) {
-        databases.values().forEach(database -> database.file().checkWriter(leads));
+    /** Detects hung statements. Call it every second. Does not block. */
+    public void checkStatements(boolean leads) {
+        for (SqlDatabase database : databases.values()) {
+            database.file().checkWriter(leads);
+            database.file().checkReaders();
+        }
     }
 
     /** Closes the files of idle databases. Should be called periodically, from any thread. */
@@ -528,9 +523,16 @@ public final class SqlDatabases implements AutoCloseable {
         return Stream.concat(Stream.ofNullable(renewing), databases.values().stream());
     }
 
+    /** Returns a future that is incomplete after {@link #close} while a hung statement could still write to a database's files. */
+    public CompletableFuture<?> released() {
+        return released;
+    }
+
     @Override
     public void close() {
         databases.values().forEach(stopped ? SqlDatabase::abandon : SqlDatabase::close);
+        released = CompletableFuture.allOf(
+                databases.values().stream().map(SqlDatabase::released).toArray(CompletableFuture<?>[]::new));
         databases.clear();
         dropped.awaitAll();
     }

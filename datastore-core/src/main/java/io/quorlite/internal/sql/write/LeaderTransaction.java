@@ -333,7 +333,9 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     private void beginStatement(StatementTraits traits) throws SQLException {
-        if (mode != Mode.RESTORATION) {
+        if (mode == Mode.RESTORATION) {
+            writer.deadline().beginReplay();
+        } else {
             writer.limits().begin(traits.valueBytesMax());
             writer.setInterruptible(true);
         }

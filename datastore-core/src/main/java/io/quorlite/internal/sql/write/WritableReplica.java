@@ -142,6 +142,9 @@ public final class WritableReplica implements AutoCloseable {
     }
 
     private SqlWriter openWriter() throws SQLException {
+        if (pages.isStopped()) { // the path may name another file by now
+            throw new SQLException("the database was closed on this member");
+        }
         SQLiteConnection connection = database.openAnotherWriter();
         try {
             SqlWriter writer = new SqlWriter(connection, settings.extensions(), flags);
@@ -435,11 +438,34 @@ public final class WritableReplica implements AutoCloseable {
 
     /** Closes the database without a checkpoint, for example after a disk error. */
     public void abandon() {
+        beginAbandoning().run();
+    }
+
+    /**
+     * Returns the task that completes {@link #abandon}, once no statement runs any more. The task does not use the
+     * file's path, so the file may be replaced or deleted first.
+     */
+    public Runnable beginAbandoning() {
         pages.stop();
         checkpoints.close();
         // The last connection to close checkpoints the WAL unless it is read-only, so close a reader last.
+        try {
+            ReadConnection<SqlReader> last = database.openReader();
+            return () -> closeBefore(last);
+        } catch (RuntimeException e) {
+            return () -> {
+                try (pages) {
+                    throw e;
+                } catch (IOException closing) {
+                    throw new StorageException("cannot close " + file, closing);
+                }
+            };
+        }
+    }
+
+    private void closeBefore(ReadConnection<SqlReader> last) {
         try (pages;
-                ReadConnection<SqlReader> last = database.openReader()) {
+                last) {
             connections.close();
             database.abandon();
             last.reader().close();

@@ -271,6 +271,11 @@ public final class WriteScheduler {
         update(state::retire);
     }
 
+    /** Returns whether a client's call is using the write connection. After {@link #retire}, such a call hangs. */
+    public boolean isUsedByClient() {
+        return locked(state::isUsedByClient);
+    }
+
     /**
      * Applies a commit group whose last log entry is committed, and notifies the waiting clients. Does nothing if the
      * database already has a group with that sequence number. Must be called by one thread, in log order.

@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.sql.common.ApplyPostponedException;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.write.ScheduledTransaction.Call;
@@ -306,8 +307,9 @@ final class WriteState {
         if (!proposals.mayCommit()) {
             proposals.abandon();
             failOpenGroup(reason);
-            use.takeOver();
-            use.scheduleRollback(replica::undo);
+            if (use.takeOver()) {
+                use.scheduleRollback(replica::undo);
+            }
         }
         try {
             replica.connections().loseAll();
@@ -373,7 +375,9 @@ final class WriteState {
                 + ", and another leader's transaction committed first; retry the transaction"));
         lastForeignSequence = last.sequence();
         proposals.forget();
-        use.takeOver();
+        if (!use.takeOver()) {
+            throw new ApplyPostponedException(false);
+        }
         return null;
     }
 
@@ -402,6 +406,10 @@ final class WriteState {
             use.begin(null);
         }
         return idle;
+    }
+
+    boolean isUsedByClient() {
+        return use.client() != null;
     }
 
     void releaseConnection() {

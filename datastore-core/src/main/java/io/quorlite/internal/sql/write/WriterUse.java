@@ -23,6 +23,7 @@ final class WriterUse {
     private @Nullable ScheduledTransaction client; // the connection's user; null if it is free or doing internal work
     private boolean inUse;
     private boolean wantedByLog;
+    private boolean clientHangs;
     private @Nullable Rollback dueRollback;
 
     /**
@@ -112,17 +113,30 @@ final class WriterUse {
         }
     }
 
-    /** Takes the connection for internal use. Interrupts its current user and waits until that user has released it. */
-    void takeOver() {
+    /**
+     * Takes the connection for internal use. Interrupts its current user and waits until that user has released it.
+     *
+     * @return false if the database is closing, and a client has kept the connection beyond the grace period
+     */
+    boolean takeOver() {
         wantedByLog = true;
         replica.flags().setDiscarding(true);
+        long sinceNanos = System.nanoTime();
         while (inUse) {
+            if (client == null || !replica.flags().isEnding()) {
+                sinceNanos = System.nanoTime();
+            } else if (clientHangs
+                    || System.nanoTime() - sinceNanos > replica.flags().graceNanos()) {
+                clientHangs = true;
+                return false;
+            }
             interrupt();
             awaitEnd();
         }
         replica.flags().setDiscarding(false);
         wantedByLog = false;
         begin(null);
+        return true;
     }
 
     private void awaitEnd() {

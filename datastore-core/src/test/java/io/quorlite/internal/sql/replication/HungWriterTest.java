@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.replication;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,9 +8,11 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
-import io.quorlite.internal.kv.state.StoreSnapshots;
+import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.internal.node.SqlParts;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -18,17 +21,23 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a write whose function does not return. */
+/** Tests statements whose function does not return. */
 @Full
 @RealTime
 @Timeout(120)
 class HungWriterTest {
+    private static final String WRITE = "INSERT INTO t VALUES (hang()) RETURNING a";
+
+    private final AtomicInteger passes = new AtomicInteger(); // the calls that return before one hangs
     private final CountDownLatch entered = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
 
@@ -37,6 +46,9 @@ class HungWriterTest {
 
     private DatastoreConfig.Builder configure(DatastoreConfig.Builder config, Duration timeout) {
         return config.sqlStatementTimeout(timeout).sqlFunction("hang", 0, false, none -> {
+            if (passes.getAndDecrement() > 0) {
+                return true;
+            }
             entered.countDown();
             return released.await(100, TimeUnit.SECONDS);
         });
@@ -47,14 +59,17 @@ class HungWriterTest {
     }
 
     private FutureTask<Long> hang(Datastore leader) throws Exception {
+        return hang(leader, () -> value(leader, WRITE));
+    }
+
+    private FutureTask<Long> hang(Datastore leader, Callable<Long> client) throws Exception {
         try (Connection connection = leader.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE t(a)");
         }
-        FutureTask<Long> write = new FutureTask<>(() -> value(leader, "INSERT INTO t VALUES (hang()) RETURNING a"));
-        new Thread(write).start();
-        entered.await();
-        return write;
+        FutureTask<Long> call = inBackground(client);
+        await("the call of the function", () -> entered.getCount() == 0);
+        return call;
     }
 
     private static long value(Datastore member, String sql) throws SQLException {
@@ -66,11 +81,25 @@ class HungWriterTest {
         }
     }
 
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        for (int polls = 0; !condition.call(); polls++) {
-            assertThat(polls).as(what).isLessThan(600);
-            Thread.sleep(50);
-        }
+    private Datastore open(Duration timeout) throws IOException {
+        return Datastore.open(configure(DatastoreConfig.builder(folder.resolve("data")), timeout)
+                .build());
+    }
+
+    private static <T> FutureTask<T> inBackground(Callable<T> call) {
+        FutureTask<T> task = new FutureTask<>(call);
+        new Thread(task).start();
+        return task;
+    }
+
+    private static boolean isReported(Datastore member) {
+        return member.databases().status().get(0).lacksRoom();
+    }
+
+    private static boolean isAnyThreadIn(String method) {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Stream::of)
+                .anyMatch(frame -> frame.getMethodName().equals(method));
     }
 
     @Test
@@ -80,9 +109,7 @@ class HungWriterTest {
             Datastore hung = cluster.member(first);
             FutureTask<Long> write = hang(hung);
             try {
-                await(
-                        "a paused database",
-                        () -> hung.databases().status().get(0).lacksRoom());
+                await("a paused database", () -> isReported(hung));
                 await("another leader", () -> cluster.leader() != first);
                 assertThat(value(cluster.member(cluster.leader()), "INSERT INTO t VALUES (10) RETURNING a"))
                         .isEqualTo(10);
@@ -93,7 +120,7 @@ class HungWriterTest {
                 released.countDown();
             }
             assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
-            await("a resumed database", () -> !hung.databases().status().get(0).lacksRoom());
+            await("a resumed database", () -> !isReported(hung));
             assertThat(value(hung, "SELECT sum(a) FROM t")).isEqualTo(10);
         }
     }
@@ -108,14 +135,11 @@ class HungWriterTest {
                 cluster.stop((first + 1) % LoopbackCluster.SIZE);
                 cluster.stop((first + 2) % LoopbackCluster.SIZE);
                 await("a step-down", () -> !hung.status().replication().isLeader());
-                FutureTask<Boolean> ticks = new FutureTask<>(() -> {
-                    for (int i = 0; i < 10; i++) {
-                        Thread.sleep(50);
-                        DatastoreAccess.node(hung).sql().replicas().closeIdle();
-                    }
+                await("the wait for the statement", () -> isAnyThreadIn("takeOver"));
+                FutureTask<Boolean> ticks = inBackground(() -> {
+                    DatastoreAccess.node(hung).sql().replicas().closeIdle();
                     return true;
                 });
-                new Thread(ticks).start();
                 assertThat(ticks.get(15, TimeUnit.SECONDS)).isTrue();
             } finally {
                 released.countDown();
@@ -125,46 +149,137 @@ class HungWriterTest {
     }
 
     @Test
-    void snapshotInstallationFailsInsteadOfWaitingForHungWriter() throws Exception {
-        try (Datastore store =
-                Datastore.open(configure(DatastoreConfig.builder(folder.resolve("data")), Duration.ofSeconds(1))
-                        .build())) {
-            StoreSnapshots snapshots = DatastoreAccess.node(store).sql().snapshots();
-            Path copy = folder.resolve("snapshot");
-            FutureTask<Long> write = hang(store);
+    void snapshotReplacesDatabaseAndHungWriterCannotChangeIt() throws Exception {
+        try (LoopbackCluster cluster = start(Duration.ofSeconds(1))) {
+            int first = cluster.leader();
+            Datastore hung = cluster.member(first);
+            FutureTask<Long> write = hang(hung);
             try {
-                snapshots.copyTo(copy);
-                FutureTask<Boolean> installation = new FutureTask<>(() -> {
-                    snapshots.install(copy, keys -> {});
-                    return true;
-                });
-                new Thread(installation).start();
-                assertThatThrownBy(() -> installation.get(20, TimeUnit.SECONDS))
-                        .hasMessageContainingAll("cannot install the snapshot", "hangs beyond its timeout");
+                await("another leader", () -> cluster.leader() != first);
+                Datastore leader = cluster.member(cluster.leader());
+                value(leader, "INSERT INTO t VALUES (10) RETURNING a");
+                installSnapshot(leader, hung);
+                value(leader, "INSERT INTO t VALUES (20) RETURNING a");
+                assertThat(value(hung, "SELECT sum(a) FROM t")).isEqualTo(30);
+                assertThat(LoopbackCluster.put(hung, "key", "value")).isPositive();
             } finally {
                 released.countDown();
             }
             assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
-            assertThat(value(store, "INSERT INTO t VALUES (10) RETURNING a")).isEqualTo(10);
+            await("the closing of the old file", () -> !isAnyThreadIn("closeAfterReturn"));
+            assertThat(folder.resolve("n" + first + "/db/sql/1.db-wal")).isNotEmptyFile();
+            cluster.stop(first);
+            assertThat(TestSqlClient.awaitValues(cluster.start(first), "app", "SELECT group_concat(a) FROM t"))
+                    .containsExactly("10,20");
+        }
+    }
+
+    /** Replaces the SQL databases of a follower in an idle cluster. */
+    private void installSnapshot(Datastore leader, Datastore follower) throws Exception {
+        Path copy = folder.resolve("snapshot");
+        long index = DatastoreAccess.node(leader)
+                .sql()
+                .snapshots()
+                .copyTo(copy)
+                .position()
+                .appliedIndex();
+        await(
+                "the follower",
+                () -> DatastoreAccess.node(follower).log().applied().get() >= index);
+        SqlParts sql = DatastoreAccess.node(follower).sql();
+        sql.snapshots().install(copy, keys -> sql.replicas().replaced());
+    }
+
+    @Test
+    void memberReportsHungReadServesOtherClientsAndCloses() throws Exception {
+        try (Datastore store = open(Duration.ofSeconds(1))) {
+            FutureTask<Long> read = hang(store, () -> execute(store, "SELECT hang() FROM sqlite_schema"));
+            try {
+                await("a report", () -> isReported(store));
+                assertThat(value(store, "INSERT INTO t VALUES (10) RETURNING a"))
+                        .isEqualTo(10);
+                assertClosesButStaysLocked(store);
+            } finally {
+                released.countDown();
+            }
+            await("the end of the read", read::isDone);
+        }
+        assertThat(rowsAfterReopening()).isEqualTo(1);
+    }
+
+    @Test
+    void memberReportsHungReplayAndCloses() throws Exception {
+        passes.set(1);
+        try (Datastore store = open(Duration.ofSeconds(1))) {
+            // The timeout of the endless statement makes SQLite roll back the first one too.
+            FutureTask<Long> write = hang(
+                    store,
+                    () -> execute(
+                            store,
+                            "BEGIN",
+                            "INSERT INTO t VALUES (hang())",
+                            "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) INSERT INTO t SELECT max(i) FROM n"));
+            try {
+                await("a report", () -> isReported(store));
+                assertClosesButStaysLocked(store);
+            } finally {
+                released.countDown();
+            }
+            assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+        }
+        assertThat(rowsAfterReopening()).isZero();
+    }
+
+    private static long execute(Datastore member, String... statements) throws SQLException {
+        try (Connection connection = member.databases().dataSource("app").getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.setQueryTimeout(2);
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+            return statement.getUpdateCount();
+        }
+    }
+
+    private void assertClosesButStaysLocked(Datastore store) throws Exception {
+        inBackground(Executors.callable(store::close)).get(30, TimeUnit.SECONDS);
+        assertThatThrownBy(() -> open(Duration.ofSeconds(1))).hasMessageContaining("in use");
+    }
+
+    private long rowsAfterReopening() throws Exception {
+        await("the release of the directory", () -> !isAnyThreadIn("closeAfterReturn"));
+        try (Datastore store = open(Duration.ofMinutes(1))) {
+            return value(store, "SELECT count(*) FROM t");
         }
     }
 
     @Test
     void singleNodeReportsHungWriterAndStillServesReads() throws Exception {
-        try (Datastore store = Datastore.open(configure(DatastoreConfig.builder(folder), Duration.ofSeconds(1))
-                .build())) {
+        try (Datastore store = open(Duration.ofSeconds(1))) {
             FutureTask<Long> write = hang(store);
             try {
-                await(
-                        "a paused database",
-                        () -> store.databases().status().get(0).lacksRoom());
+                await("a paused database", () -> isReported(store));
                 assertThat(value(store, "SELECT count(*) FROM t")).isZero();
             } finally {
                 released.countDown();
             }
             assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
-            assertThat(store.databases().status().get(0).lacksRoom()).isFalse();
+            assertThat(isReported(store)).isFalse();
             assertThat(value(store, "INSERT INTO t VALUES (10) RETURNING a")).isEqualTo(10);
         }
+    }
+
+    @Test
+    void memberClosesBeforeHungWriterTimesOut() throws Exception {
+        try (Datastore store = open(Duration.ofMinutes(10))) {
+            FutureTask<Long> write = hang(store);
+            try {
+                assertClosesButStaysLocked(store);
+            } finally {
+                released.countDown();
+            }
+            assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+        }
+        assertThat(rowsAfterReopening()).isZero();
     }
 }
