@@ -1939,7 +1939,7 @@ components:
           description: Whether the replica is corrupt, incomplete or diverged, and is waiting for a snapshot.
         lacksRoom:
           type: boolean
-          description: Whether the node has paused the database, because its disk is full or after a logged error.
+          description: Whether the node has paused the database, because its disk is full or after a logged error, or a statement hangs in it.
     SqlQuota:
       description: The quota of the SQL databases and its usage.
       type: object
