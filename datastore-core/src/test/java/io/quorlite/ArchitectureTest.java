@@ -254,7 +254,7 @@ class ArchitectureTest {
     private static final String WRITE_NO_STATE = """
             BareEtcdDatabase EncryptedBackup ChangeReplay SavedIndex BlockFile SnapshotStagingFile FileUpload
             DirectoryLock NativeLibraries StoppedDatabase DatabaseImage WalFrames SyncedEnd PinnedSnapshot OfferedSnapshot
-            CommitGroupFile SpaceReserve
+            CommitGroupFile SpaceReserve SqlFile
             """;
 
     /** Classes with their own order of syncs, mostly for files that are too large to replace as a whole. */

@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.function.CollationGuard;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
@@ -35,6 +37,7 @@ import org.sqlite.SQLiteErrorCode;
  * from any thread.
  */
 public final class ImportCheck {
+    private static final Logger log = Loggers.getLogger(ImportCheck.class);
     private static final byte[] MAGIC = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
 
     // Offsets in the database header: https://sqlite.org/fileformat2.html
@@ -164,7 +167,11 @@ public final class ImportCheck {
             for (String table :
                     texts(connection, "SELECT DISTINCT tbl_name FROM main.sqlite_schema WHERE type = 'index'")) {
                 // An export or a backup must load even if only the first rows of a table can be compared.
-                var unused = completes(collations, writer.limits(), () -> checkIndexes(connection, table));
+                if (!completes(collations, writer.limits(), () -> checkIndexes(connection, table))) {
+                    log.warn(
+                            "the indexes of the imported table {} were checked only in part, because an application's collation reached its heap limit",
+                            table);
+                }
             }
             if (!restores) {
                 checkReadable(connection);

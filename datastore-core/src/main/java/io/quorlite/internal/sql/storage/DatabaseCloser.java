@@ -3,17 +3,22 @@ package io.quorlite.internal.sql.storage;
 import io.quorlite.internal.sql.session.OpenSessions;
 import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.LargeStack;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
 
 /**
  * The ordered shutdown of a database's components. It does not wait for a hung statement: the statement keeps the open
  * file, which may be replaced or deleted, but not opened again. Thread-safe.
  */
 final class DatabaseCloser {
+    private static final Logger log = Loggers.getLogger(DatabaseCloser.class);
+
     /** How long an interrupted statement may take to return. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -61,6 +66,11 @@ final class DatabaseCloser {
             LargeStack.run(() -> closeFile.accept(ended.replica()));
             return;
         }
+        try {
+            ended.replica().persist(); // after an online restore, no log could replay these commits
+        } catch (IOException e) {
+            health.accept(e);
+        }
         health.markAbandoned();
         ended.readers().stopLending();
         Runnable abandon = LargeStack.call(ended.replica()::beginAbandoning);
@@ -76,10 +86,9 @@ final class DatabaseCloser {
             ended.scheduler().retire(); // rolls the statement back
             ended.readers().close();
             LargeStack.run(abandon::run);
-        } catch (RuntimeException e) {
-            health.accept(e);
-        } finally {
             released.complete(true);
+        } catch (RuntimeException e) {
+            log.warn("cannot close {} after its hung statement; restart the process", file.path(), e);
         }
     }
 }

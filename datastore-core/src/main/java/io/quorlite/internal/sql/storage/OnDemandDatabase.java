@@ -304,11 +304,14 @@ final class OnDemandDatabase {
         }
     }
 
-    /** Detects a query that ignores its cancellation. The database keeps serving, so a reader cannot take it down. */
+    /** Detects a query that ignores its cancellation. The database keeps serving while its WAL can grow. */
     void checkReaders() {
         OpenDatabase now = open;
         health.setHungReader(now != null
                 && now.readers().checkCancelled() > WriterDeadline.graceChecks(environment.statementNanosMax()));
+        if (now != null) {
+            now.replica().setHungReader(health.hasHungReader());
+        }
     }
 
     boolean hasHungWriter() {

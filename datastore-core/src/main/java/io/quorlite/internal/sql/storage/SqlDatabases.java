@@ -531,8 +531,9 @@ public final class SqlDatabases implements AutoCloseable {
     @Override
     public void close() {
         databases.values().forEach(stopped ? SqlDatabase::abandon : SqlDatabase::close);
-        released = CompletableFuture.allOf(
-                databases.values().stream().map(SqlDatabase::released).toArray(CompletableFuture<?>[]::new));
+        for (SqlDatabase database : databases.values()) { // an online restore also closes, and keeps the old files
+            released = CompletableFuture.allOf(released, database.released());
+        }
         databases.clear();
         dropped.awaitAll();
     }

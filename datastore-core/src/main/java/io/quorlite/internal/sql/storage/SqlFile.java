@@ -19,7 +19,6 @@ import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -154,7 +153,8 @@ public final class SqlFile {
         Path copy = DatabaseFiles.sibling(file, ".copy");
         try {
             DatabaseCopies.requireSpace(Files.size(file), file.toAbsolutePath().resolveSibling(""));
-            Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+            Files.deleteIfExists(copy);
+            Files.copy(file, copy);
             if (confirmed.test(PageChecksums.ofBase(copy))) {
                 var unused = verify(copy, Throttle.none());
                 attach(copy);

@@ -66,6 +66,7 @@ public final class WritableReplica implements AutoCloseable {
     private final PageApplier applier;
     private final LegacyFormat legacy;
 
+    private volatile boolean hasHungReader;
     private boolean checkpointDue;
     private @Nullable TableRoots tableRoots; // null if the schema has changed
     private LongConsumer sizeListener = bytes -> {};
@@ -379,7 +380,7 @@ public final class WritableReplica implements AutoCloseable {
     void checkpoint() {
         checkpointDue = false;
         try {
-            if (!checkpoints.checkpoint()) {
+            if (!checkpoints.checkpoint() || hasHungReader) {
                 return;
             }
             if (checkpoints.isAboveHardLimit(committed.bytes(), settings.space().freeBytes())
@@ -393,6 +394,11 @@ public final class WritableReplica implements AutoCloseable {
         } catch (SQLException e) {
             throw StorageException.of("checkpointing the WAL", e);
         }
+    }
+
+    /** Sets whether a reader cannot be aborted. Waiting for it in checkpoints would only stall other clients. May be called from any thread. */
+    public void setHungReader(boolean hangs) {
+        hasHungReader = hangs;
     }
 
     /** Makes all committed changes durable. May be called from any thread. */

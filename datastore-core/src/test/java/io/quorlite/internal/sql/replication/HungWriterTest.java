@@ -19,12 +19,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,6 +40,7 @@ class HungWriterTest {
     private static final String WRITE = "INSERT INTO t VALUES (hang()) RETURNING a";
 
     private final AtomicInteger passes = new AtomicInteger(); // the calls that return before one hangs
+    private final AtomicReference<Statement> running = new AtomicReference<>();
     private final CountDownLatch entered = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
 
@@ -159,6 +162,7 @@ class HungWriterTest {
                 Datastore leader = cluster.member(cluster.leader());
                 value(leader, "INSERT INTO t VALUES (10) RETURNING a");
                 installSnapshot(leader, hung);
+                await("the thread that waits for the statement", () -> isAnyThreadIn("closeAfterReturn"));
                 value(leader, "INSERT INTO t VALUES (20) RETURNING a");
                 assertThat(value(hung, "SELECT sum(a) FROM t")).isEqualTo(30);
                 assertThat(LoopbackCluster.put(hung, "key", "value")).isPositive();
@@ -195,6 +199,7 @@ class HungWriterTest {
         try (Datastore store = open(Duration.ofSeconds(1))) {
             FutureTask<Long> read = hang(store, () -> execute(store, "SELECT hang() FROM sqlite_schema"));
             try {
+                Objects.requireNonNull(running.get()).cancel();
                 await("a report", () -> isReported(store));
                 assertThat(value(store, "INSERT INTO t VALUES (10) RETURNING a"))
                         .isEqualTo(10);
@@ -230,10 +235,10 @@ class HungWriterTest {
         assertThat(rowsAfterReopening()).isZero();
     }
 
-    private static long execute(Datastore member, String... statements) throws SQLException {
+    private long execute(Datastore member, String... statements) throws SQLException {
         try (Connection connection = member.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement()) {
-            statement.setQueryTimeout(2);
+            running.set(statement);
             for (String sql : statements) {
                 statement.execute(sql);
             }
@@ -244,6 +249,7 @@ class HungWriterTest {
     private void assertClosesButStaysLocked(Datastore store) throws Exception {
         inBackground(Executors.callable(store::close)).get(30, TimeUnit.SECONDS);
         assertThatThrownBy(() -> open(Duration.ofSeconds(1))).hasMessageContaining("in use");
+        await("the thread that waits for the statement", () -> isAnyThreadIn("closeAfterReturn"));
     }
 
     private long rowsAfterReopening() throws Exception {
