@@ -45,8 +45,8 @@ final class FollowerClients implements AutoCloseable {
 
     void startInserts(int port) throws SQLException {
         for (int i = 0; i < CLIENTS_PER_MEMBER; i++) {
-            Connection connection =
-                    DriverManager.getConnection("jdbc:quorlite://127.0.0.1:" + port + "/failover?create=true");
+            Connection connection = DriverManager.getConnection(
+                    "jdbc:quorlite://127.0.0.1:" + port + "/failover?create=true&connectTimeout=60");
             connections.add(connection);
             Statement statement = connection.createStatement();
             statement.execute("CREATE TABLE IF NOT EXISTS t(n)");
