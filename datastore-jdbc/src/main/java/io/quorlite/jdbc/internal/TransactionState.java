@@ -13,10 +13,12 @@ import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.internal.DriverPragma;
 import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.jdbc.session.internal.SqlText;
+import io.quorlite.jdbc.session.internal.ThreadTag;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,15 @@ public final class TransactionState {
     /** The failure that made the driver close this connection; null if no failure has closed it. */
     private volatile @Nullable SessionException broken;
 
+    /** The ID of the thread that ran the latest statement. */
+    private long threadId;
+
+    /** The {@link ThreadTag} of the latest request, or an empty string. */
+    private String tag = "";
+
+    /** A failure of {@link #tagIfOpen} that the application has not seen yet. */
+    private @Nullable SessionException unreported;
+
     private volatile boolean closed;
     private volatile @Nullable Object running;
 
@@ -103,8 +114,9 @@ public final class TransactionState {
                 if (DriverPragma.isIn(texts)) {
                     return executeAroundPragmas(sql, parameters, pageRows, timeoutMillis);
                 }
-                prepareForStatement();
-                return session.execute(new Request(sql, parameters, pageRows, timeoutMillis, effective(), rowids));
+                prepareForStatement(sql);
+                return session.execute(new Request(
+                        tag.isEmpty() ? sql : tag + sql, parameters, pageRows, timeoutMillis, effective(), rowids));
             });
         } finally {
             lock.unlock();
@@ -215,9 +227,9 @@ public final class TransactionState {
         if (texts.isEmpty()) {
             return List.of();
         }
-        prepareForStatement();
         String sql = String.join("\n;\n", texts);
-        Request request = new Request(sql, parameters, pageRows, timeoutMillis, effective());
+        prepareForStatement(sql);
+        Request request = new Request(tag + sql, parameters, pageRows, timeoutMillis, effective());
         boolean mayCommit =
                 RequestEffects.mayCommit(request, session.inTransaction(), !begunBySavepoint && !autoCommit);
         try {
@@ -484,7 +496,38 @@ public final class TransactionState {
         }
     }
 
-    private void prepareForStatement() throws SessionException {
+    /** Tags the transaction that the current thread has open on this connection. Returns false if there is none. */
+    boolean tagIfOpen(Supplier<String> threadTag) {
+        if (!lock.tryLock()) {
+            return false;
+        }
+        try {
+            boolean open = threadId == Thread.currentThread().getId()
+                    && !closed()
+                    && !next.readOnly()
+                    && session.inTransaction();
+            if (open && tag.isEmpty()) {
+                tag = threadTag.get();
+                session.execute(Request.of(tag));
+            }
+            return open;
+        } catch (SessionException e) {
+            if (!session.inTransaction()) {
+                abortCause = e;
+                unreported = e;
+            }
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void prepareForStatement(String sql) throws SessionException {
+        SessionException unseen = unreported;
+        unreported = null;
+        if (unseen != null && abortCause != null) {
+            throw unseen;
+        }
         if (abortCause != null) {
             SessionException failure = new SessionException(
                     Condition.TRANSACTION_FAILED,
@@ -493,10 +536,20 @@ public final class TransactionState {
             failure.initCause(abortCause);
             throw failure;
         }
+        boolean mayLock = !next.readOnly()
+                && (!autoCommit || begun || !SqlText.split(sql).stream().allMatch(SqlText::onlyReads));
+        threadId = Thread.currentThread().getId();
+        tag = mayLock ? ThreadTransactions.beforeWrite(this) : "";
         if (!autoCommit) {
             begun = true;
             if (!session.inTransaction()) {
-                session.begin(effective());
+                Transaction settings = effective();
+                if (tag.isEmpty() || settings.readOnly()) {
+                    session.begin(settings);
+                } else {
+                    session.execute(Request.of(tag + (settings.immediate() ? "BEGIN IMMEDIATE" : "BEGIN"))
+                            .in(settings));
+                }
             }
         }
     }

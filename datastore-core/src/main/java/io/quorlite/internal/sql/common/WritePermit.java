@@ -14,4 +14,9 @@ public interface WritePermit {
     default long callId() {
         return 0;
     }
+
+    /** Returns the tag of the client's thread, or an empty string if that thread has no other transaction. */
+    default String threadTag() {
+        return "";
+    }
 }

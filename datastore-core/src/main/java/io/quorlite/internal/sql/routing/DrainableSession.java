@@ -10,6 +10,7 @@ import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.ThreadTag;
 import io.quorlite.jdbc.session.internal.remote.CallObserver;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -41,6 +42,7 @@ final class DrainableSession implements Session, CallObserver {
     private boolean justBegun; // whether the open transaction has run no statement
     private volatile @Nullable BooleanSupplier movable; // whether the running call may leave the queue; null if not
     private volatile long callId;
+    private volatile String threadTag = ""; // a drain admits a tagged call, because an open transaction waits for it
 
     /** Opens a session. {@code origin} is null for this member's own clients. */
     DrainableSession(WriteDrain drain, @Nullable Origin origin, Opener opener) throws SessionException {
@@ -54,7 +56,12 @@ final class DrainableSession implements Session, CallObserver {
         public boolean allowsLock(long term) {
             BooleanSupplier call = movable;
             return (origin == null || origin.term() == term)
-                    && !(drain.isDraining() && call != null && call.getAsBoolean());
+                    && !(drain.isDraining() && threadTag.isEmpty() && call != null && call.getAsBoolean());
+        }
+
+        @Override
+        public String threadTag() {
+            return threadTag;
         }
 
         @Override
@@ -75,6 +82,7 @@ final class DrainableSession implements Session, CallObserver {
 
     @Override
     public Results execute(Request request) throws SessionException {
+        threadTag = ThreadTag.of(request.sql());
         try {
             boolean starts = !session.inTransaction() && !RoutingRules.isReading(request);
             if (starts) {
@@ -92,6 +100,7 @@ final class DrainableSession implements Session, CallObserver {
 
     @Override
     public void begin(Transaction transaction) throws SessionException {
+        threadTag = "";
         try {
             if (!transaction.readOnly() && !session.inTransaction()) {
                 enter(() -> true);
@@ -108,7 +117,7 @@ final class DrainableSession implements Session, CallObserver {
         if (counted.compareAndSet(false, true)) {
             drain.enter();
         }
-        if (drain.isDraining() && !session.hasConnectionState() && repeatable.getAsBoolean()) {
+        if (drain.isDraining() && threadTag.isEmpty() && !session.hasConnectionState() && repeatable.getAsBoolean()) {
             throw new SessionException(
                     Condition.CONFLICT, SqlFailure.leaderChanged().getMessage());
         }

@@ -86,6 +86,9 @@ public final class ScheduledTransaction {
     final Condition wakeUp;
 
     private WritePermit permit = WritePermit.UNCONDITIONAL;
+    /** The transaction from which this one has borrowed the write lock, or wants to. Belongs to {@link WriteQueue}. */
+    @Nullable ScheduledTransaction lender;
+
     private State state = State.OPEN;
     private Basis basis;
     private Call call = Call.STATEMENT;

@@ -41,6 +41,7 @@ public final class TransactionTranscript {
     private OwnCommits ownCommits = OwnCommits.NONE;
     private int count;
     private boolean replayable = true;
+    private volatile String preemption = "";
 
     /**
      * Creates an empty transcript with no memory limit.
@@ -180,6 +181,14 @@ public final class TransactionTranscript {
         }
     }
 
+    /** Records why the transaction lost the write lock, for the error of a failed replay. */
+    void preempted(boolean byOwnThread) {
+        preemption = ". It lost the write lock because "
+                + (byOwnThread
+                        ? "its thread used a second connection, as for REQUIRES_NEW or an ID table; if a retry fails too, use one transaction"
+                        : "its client was idle for seconds while other writers waited");
+    }
+
     /**
      * Replays all recorded statements.
      *
@@ -189,7 +198,8 @@ public final class TransactionTranscript {
     void replay(StatementExecutor executor, SessionMemory.Account charged) throws SqlFailure {
         if (!replayable && count > 0) {
             throw SqlFailure.conflict(
-                    "the transaction was rolled back to let other writers run, and cannot be replayed because it is large or uses TEMP objects or connection settings; retry it");
+                    "the transaction was rolled back to let other writers run, and cannot be replayed because it is large or uses TEMP objects or connection settings; retry it"
+                            + preemption);
         }
         TransactionTranscript replayed = new TransactionTranscript(seed, sessionState);
         for (RecordedStatement statement : statements) {
@@ -223,10 +233,12 @@ public final class TransactionTranscript {
         if (replayed.resultHash.value() != resultHash.value()) {
             throw changed();
         }
+        preemption = "";
     }
 
-    private static SqlFailure changed() {
+    private SqlFailure changed() {
         return SqlFailure.conflict(
-                "serialization conflict: another transaction changed data that this transaction had read; retry it");
+                "serialization conflict: another transaction changed data that this transaction had read; retry it"
+                        + preemption);
     }
 }

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * decides; {@link WriteState} carries the decisions out. Not thread-safe.
  *
  * <p>Transactions get the lock in arrival order, and keep it until they end, as in SQLite. A transaction leaves the
- * commit group early in two ways:
+ * commit group early in three ways:
  *
  * <ul>
  *   <li>It is <i>evicted</i>, so that the finished transactions of the group can commit. It keeps the lock, and is
  *       replayed first in the next group. That replay sees the same data, so it gives the same results.
  *   <li>It is <i>preempted</i> if its client is idle for seconds while other transactions wait. It loses the lock, so
  *       its replay can end in a conflict.
+ *   <li>It <i>lends</i> the lock to another transaction of its client's thread, which would otherwise wait for itself. That transaction
+ *       runs at once and returns the lock, so only its changes can cause a conflict.
  * </ul>
  */
 final class WriteQueue {
@@ -30,6 +32,9 @@ final class WriteQueue {
 
     /** How long a transaction waits for the write lock while one other transaction keeps it. */
     static final long LOCK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** The wait for one holder of the write lock that is logged. */
+    static final long LONG_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** The longest time for which finished transactions wait for further ones to share their commit group. */
     static final long GROUP_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -58,6 +63,7 @@ final class WriteQueue {
     private final ArrayDeque<ScheduledTransaction> waiting = new ArrayDeque<>();
 
     private @Nullable ScheduledTransaction holder;
+    private boolean reported; // whether a long wait for this holder was logged
     private long grantedNanos; // when the lock last changed hands
     private boolean holderCalling; // whether the holder's client is in a call
     private long callNanos; // when the lock holder's current call began, or its latest call ended
@@ -106,10 +112,18 @@ final class WriteQueue {
         if (holderCalling) {
             return Step.GRANT;
         }
+        if (!delaysOthers && hasBorrower(holding)) {
+            return Step.PREEMPT;
+        }
         boolean isCostly = holding.settings.immediate() || !holding.transcript.isReplayable();
         return !delaysOthers && !waiting.isEmpty() && idleNanos() >= (isCostly ? LONG_IDLE_NANOS : IDLE_NANOS)
                 ? Step.PREEMPT
                 : Step.WAIT;
+    }
+
+    private boolean hasBorrower(ScheduledTransaction holding) {
+        ScheduledTransaction first = waiting.peek();
+        return first != null && first.lender == holding;
     }
 
     private long idleNanos() {
@@ -127,13 +141,24 @@ final class WriteQueue {
         return delayNanos > 0 ? Math.min(delayNanos, GROUP_IDLE_NANOS) : GROUP_IDLE_NANOS;
     }
 
+    /** Returns true once for each holder that has kept another transaction waiting for {@link #LONG_WAIT_NANOS}. */
+    boolean reportsLongWait(ScheduledTransaction transaction, long sinceNanos) {
+        boolean reports = !reported && hasWaited(transaction, sinceNanos, LONG_WAIT_NANOS);
+        reported |= reports;
+        return reports;
+    }
+
     /** Returns whether a transaction that has waited for the lock since {@code sinceNanos} must give up. */
     boolean hasTimedOut(ScheduledTransaction transaction, long sinceNanos) {
+        return hasWaited(transaction, sinceNanos, LOCK_TIMEOUT_NANOS);
+    }
+
+    private boolean hasWaited(ScheduledTransaction transaction, long sinceNanos, long nanos) {
         if (holder == null || holder == transaction) {
             return false;
         }
         long nowNanos = nanoClock.getAsLong();
-        return Math.min(nowNanos - sinceNanos, nowNanos - grantedNanos) >= LOCK_TIMEOUT_NANOS;
+        return Math.min(nowNanos - sinceNanos, nowNanos - grantedNanos) >= nanos;
     }
 
     /**
@@ -162,6 +187,11 @@ final class WriteQueue {
     void request(ScheduledTransaction transaction) {
         if (holder == transaction) {
             holderCalling = true;
+        } else if (holder != null
+                && !transaction.permit().threadTag().isEmpty()
+                && transaction.permit().threadTag().equals(holder.permit().threadTag())) {
+            transaction.lender = holder;
+            waiting.addFirst(transaction);
         } else {
             waiting.add(transaction);
         }
@@ -177,6 +207,7 @@ final class WriteQueue {
             callNanos = nanoClock.getAsLong();
         } else {
             waiting.remove(transaction);
+            transaction.lender = null;
         }
     }
 
@@ -187,6 +218,7 @@ final class WriteQueue {
             holder = waiting.remove();
             holderCalling = true;
             grantedNanos = callNanos;
+            reported = false;
         }
         if (holder.execution() == null) {
             replayNanos = 0;
@@ -212,10 +244,19 @@ final class WriteQueue {
         return workNanos;
     }
 
-    /** Takes the lock from a transaction, if it has the lock. */
+    /** Takes the lock from a transaction, if it has the lock. A borrowed lock returns to its lender. */
     void release(ScheduledTransaction transaction) {
         if (holder == transaction) {
-            holder = null;
+            boolean lends = hasBorrower(transaction);
+            transaction.transcript.preempted(lends); // matters only if the transaction continues
+            if (lends) {
+                holder = null;
+                return;
+            }
+            ScheduledTransaction lender = transaction.lender;
+            transaction.lender = null;
+            holder = lender != null && lender.isOpen() && !waiting.contains(lender) ? lender : null;
+            holderCalling = false;
         }
     }
 

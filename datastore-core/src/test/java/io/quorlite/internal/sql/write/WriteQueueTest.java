@@ -3,7 +3,9 @@ package io.quorlite.internal.sql.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.command.SqlStatement.SessionState;
+import io.quorlite.internal.sql.common.WritePermit;
 import io.quorlite.internal.sql.write.WriteQueue.Step;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,45 @@ class WriteQueueTest {
         now += WriteQueue.LOCK_TIMEOUT_NANOS;
 
         assertThat(queue.next(true, 0, false)).isEqualTo(Step.WAIT);
+    }
+
+    @Test
+    void lendsLockWithinOneThreadAheadOfOtherWriters() {
+        List<ScheduledTransaction> nested = List.of(transaction(true), transaction(true), transaction(true));
+        nested.forEach(each -> each.under(new Tagged("one")));
+        ScheduledTransaction other = transaction(true);
+        other.under(new Tagged("two"));
+        acquire(nested.get(0));
+        queue.callEnded(0);
+        queue.request(other);
+        assertThat(queue.next(true, 0, false)).isEqualTo(Step.WAIT);
+
+        for (ScheduledTransaction inner : nested.subList(1, 3)) {
+            queue.request(inner);
+            assertThat(queue.next(true, 0, false)).isEqualTo(Step.PREEMPT);
+            queue.release(nested.get(nested.indexOf(inner) - 1));
+            queue.granted();
+            queue.callEnded(0);
+        }
+        for (int i = 2; i >= 0; i--) {
+            assertThat(queue.holder()).isSameAs(nested.get(i));
+            queue.release(nested.get(i));
+        }
+        assertThat(queue.grantee()).isSameAs(other);
+    }
+
+    @Test
+    void reportsLongWaitOnceForEachHolder() {
+        ScheduledTransaction waiter = transaction(false);
+        long since = now;
+        for (int i = 0; i < 2; i++) {
+            ScheduledTransaction holder = acquire(transaction(false));
+            assertThat(queue.reportsLongWait(waiter, since)).isFalse();
+            now += WriteQueue.LONG_WAIT_NANOS;
+            assertThat(queue.reportsLongWait(waiter, since)).isTrue();
+            assertThat(queue.reportsLongWait(waiter, since)).isFalse();
+            queue.release(holder);
+        }
     }
 
     @Test
@@ -80,6 +121,18 @@ class WriteQueueTest {
         assertThat(queue.next(true, 1, true)).isEqualTo(Step.SEAL);
         now++;
         assertThat(queue.next(true, 1, false)).isEqualTo(Step.SEAL);
+    }
+
+    private record Tagged(String threadTag) implements WritePermit {
+        @Override
+        public boolean allowsLock(long term) {
+            return true;
+        }
+
+        @Override
+        public long callId() {
+            return 0;
+        }
     }
 
     private ScheduledTransaction acquire(ScheduledTransaction transaction) {
