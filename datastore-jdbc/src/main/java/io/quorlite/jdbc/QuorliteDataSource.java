@@ -16,6 +16,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
+import java.util.Map;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,15 @@ public final class QuorliteDataSource implements DataSource {
      */
     public QuorliteDataSource(SessionSource database) {
         this(database, DriverOptions.DEFAULT);
+    }
+
+    /**
+     * Creates a data source with the driver's URL options, such as {@code date_class} and {@code transactionMode}.
+     *
+     * @throws IllegalArgumentException if an option is unknown or invalid, or concerns the network
+     */
+    public QuorliteDataSource(SessionSource database, Map<String, String> options) {
+        this(database, DriverOptions.of(options));
     }
 
     QuorliteDataSource(SessionSource database, DriverOptions options) {

@@ -30,6 +30,8 @@ class ArchitectureTest {
     /** The driver runs in users' applications, so it must not need a third-party library. */
     @ArchTest
     static final ArchRule dependsOnlyOnSessionsAndTheJdk = classes()
+            .that()
+            .resideOutsideOfPackage("..orm")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                     "io.quorlite.jdbc",
@@ -39,6 +41,14 @@ class ArchitectureTest {
                     "java..",
                     "javax.sql..",
                     "org.jspecify.."));
+
+    @ArchTest
+    static final ArchRule onlyFrameworksLoadTheDialects = noClasses()
+            .that()
+            .resideOutsideOfPackage("..orm")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("..orm");
 
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles =

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,19 @@ public record DriverOptions(Transaction transaction, DateStorage dates, List<Str
         return new DriverOptions(transaction, dates(options), List.copyOf(pragmas));
     }
 
+    /** Parses options that must all be the driver's own. */
+    public static DriverOptions of(Map<String, String> options) {
+        Map<String, String> unknown = new TreeMap<>(options);
+        DriverOptions parsed = extract(unknown);
+        unknown.keySet().retainAll(options.keySet());
+        unknown.keySet().removeAll(Set.of(ClientInfo.READ_LEVEL, ClientInfo.TRANSACTION_MODE));
+        if (!unknown.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "unknown driver options " + unknown.keySet() + "; see docs/guides/sql-clients.md");
+        }
+        return parsed;
+    }
+
     public DriverOptions with(Transaction changed) {
         return new DriverOptions(changed, dates, pragmas);
     }
@@ -114,7 +128,7 @@ public record DriverOptions(Transaction transaction, DateStorage dates, List<Str
     }
 
     private static DateStorage dates(Map<String, String> options) {
-        String dateClass = choice(options, "date_class", "integer", "real", "text");
+        String dateClass = choice(options, "date_class", "integer", "real", "text", "iso");
         boolean seconds =
                 choice(options, "date_precision", "milliseconds", "seconds").equals("seconds");
         String pattern = Objects.requireNonNullElse(take(options, "date_string_format"), DateStorage.DEFAULT.pattern());

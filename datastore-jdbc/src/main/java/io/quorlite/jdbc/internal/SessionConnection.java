@@ -43,7 +43,7 @@ public final class SessionConnection implements Connection {
         return transactionState;
     }
 
-    DateStorage dates() {
+    public DateStorage dates() {
         return dates;
     }
 

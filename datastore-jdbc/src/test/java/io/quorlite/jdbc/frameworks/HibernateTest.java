@@ -1,9 +1,11 @@
 package io.quorlite.jdbc.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorlite.jdbc.QuorliteDataSource;
+import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
 import jakarta.persistence.Column;
@@ -13,12 +15,18 @@ import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.Table;
+import jakarta.persistence.UniqueConstraint;
 import jakarta.persistence.Version;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
@@ -75,6 +83,58 @@ public class HibernateTest extends FrameworkTest {
         configuration.getProperties().put("hibernate.hbm2ddl.auto", schema);
         configuration.getProperties().put("hibernate.jdbc.batch_size", "10");
         return configuration.buildSessionFactory();
+    }
+
+    @Entity(name = "Ticket")
+    @Table(uniqueConstraints = @UniqueConstraint(columnNames = {"hall", "seat"}))
+    static class Ticket {
+        @Id
+        Integer id;
+
+        int hall;
+        int seat;
+        Instant expires;
+
+        @ManyToOne
+        Ticket next;
+    }
+
+    private static void run(DataSource database, String sql) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            connection.createStatement().execute(sql);
+        }
+    }
+
+    @Test
+    void comparesDatesAndCreatesOrReportsConstraints(@TempDir Path temp) throws SQLException {
+        SessionSource source = database(temp);
+        DataSource database = new QuorliteDataSource(source);
+        run(
+                database,
+                "CREATE TABLE Ticket(id integer PRIMARY KEY, hall integer, seat integer, expires timestamp, next_id integer);"
+                        + "INSERT INTO Ticket VALUES (1, 1, 1, 1000, NULL), (2, 1, 1, 9e12, NULL), (3, 1, 2, '2001-01-01 00:00:00', NULL)");
+        List<String> warnings = new ArrayList<>();
+        Logger log = Logger.getLogger("io.quorlite.jdbc.internal.orm.MappingCheck");
+        log.setFilter(warning -> !warnings.add(warning.getMessage()));
+        try (SessionFactory factory = factory(database, Ticket.class, "update")) {
+            factory.inTransaction(session -> assertThat(session.createQuery(
+                                    "select id from Ticket where expires < current_timestamp", Integer.class)
+                            .getResultList())
+                    .containsExactlyInAnyOrder(1, 3));
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(warnings.toString())
+                .contains("Ticket.expires", "unique constraint on [hall, seat]", "foreign key on [next_id]");
+        assertThatThrownBy(() ->
+                        factory(new QuorliteDataSource(source, Map.of("date_class", "iso")), Ticket.class, "none"))
+                .hasStackTraceContaining("Ticket.expires");
+
+        factory(database, Ticket.class, "create").close();
+        assertThatThrownBy(() -> run(database, "INSERT INTO Ticket(id, hall, seat) VALUES (1, 1, 1), (2, 1, 1)"))
+                .hasMessageContaining("UNIQUE");
+        assertThatThrownBy(() -> run(database, "INSERT INTO Ticket(id, hall, seat, next_id) VALUES (1, 1, 1, 7)"))
+                .hasMessageContaining("FOREIGN KEY");
     }
 
     @Test

@@ -10,6 +10,8 @@ import java.sql.RowIdLifetime;
  * practical limit.
  */
 public interface SqliteNames extends DatabaseMetaData {
+    String DRIVER_NAME = "Quorlite JDBC";
+
     /** SQLite's keywords that are not keywords in SQL:2003. */
     String KEYWORDS =
             "ABORT,ACTION,AFTER,ANALYZE,ATTACH,AUTOINCREMENT,BEFORE,CASCADE,CONFLICT,DATABASE,DEFERRABLE,DEFERRED,DESC,DETACH,EXCLUSIVE,EXPLAIN,FAIL,GLOB,IGNORE,INDEX,INDEXED,INITIALLY,INSTEAD,ISNULL,KEY,LIMIT,NOTNULL,OFFSET,PLAN,PRAGMA,QUERY,RAISE,REGEXP,REINDEX,RENAME,REPLACE,RESTRICT,RETURNING,STRICT,TEMP,TEMPORARY,TRANSACTION,VACUUM,VIEW,VIRTUAL";
@@ -21,7 +23,7 @@ public interface SqliteNames extends DatabaseMetaData {
 
     @Override
     default String getDriverName() {
-        return "Quorlite JDBC";
+        return DRIVER_NAME;
     }
 
     @Override

@@ -1,9 +1,21 @@
 package io.quorlite.jdbc.internal.value;
 
+import java.sql.Time;
+import java.sql.Timestamp;
 import java.text.ParsePosition;
 import java.text.SimpleDateFormat;
 import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
+import java.util.Calendar;
 import java.util.Date;
+import java.util.GregorianCalendar;
 import java.util.Locale;
 import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +34,48 @@ public record DateStorage(DateClass dateClass, boolean seconds, String pattern) 
     public enum DateClass {
         INTEGER,
         REAL,
-        TEXT
+        TEXT,
+        /** Text as SQLite's date functions write it, with all digits of the second. Equal values have equal text, which sorts by time. */
+        ISO
+    }
+
+    /** Returns whether dates are stored as points in time, whose calendar fields depend on the reader's time zone. */
+    public boolean isNumeric() {
+        return dateClass == DateClass.INTEGER || dateClass == DateClass.REAL;
+    }
+
+    /** Converts a {@code java.time} value to the text to store. */
+    public String store(Temporal value) {
+        if (dateClass != DateClass.ISO) {
+            return value.toString();
+        }
+        if (value.isSupported(ChronoField.INSTANT_SECONDS)) {
+            return store(LocalDateTime.ofInstant(Instant.from(value), ZoneOffset.UTC));
+        }
+        if (value instanceof LocalDateTime local) {
+            return local.toLocalDate() + " " + store(local.toLocalTime());
+        }
+        return value instanceof LocalTime time ? DateTimeFormatter.ISO_LOCAL_TIME.format(time) : value.toString();
+    }
+
+    /** Returns a date's fields as {@code java.sql} computes them, which differs from {@code java.time} before 1900. */
+    private static Temporal fields(Date date, TimeZone zone) {
+        Calendar calendar = new GregorianCalendar(zone);
+        calendar.setTime(date);
+        int year = calendar.get(Calendar.YEAR);
+        LocalDate day = LocalDate.of(
+                        calendar.get(Calendar.ERA) == GregorianCalendar.AD ? year : 1 - year,
+                        calendar.get(Calendar.MONTH) + 1,
+                        1)
+                .plusDays(calendar.get(Calendar.DAY_OF_MONTH) - 1L);
+        LocalTime time = LocalTime.of(
+                calendar.get(Calendar.HOUR_OF_DAY),
+                calendar.get(Calendar.MINUTE),
+                calendar.get(Calendar.SECOND),
+                date instanceof Timestamp precise
+                        ? precise.getNanos()
+                        : calendar.get(Calendar.MILLISECOND) * 1_000_000);
+        return date instanceof java.sql.Date ? day : date instanceof Time ? time : day.atTime(time);
     }
 
     /** Converts a date to the value to store. The time zone {@code zone} matters only if dates are stored as text. */
@@ -31,6 +84,7 @@ public record DateStorage(DateClass dateClass, boolean seconds, String pattern) 
             case INTEGER -> Long.valueOf(seconds ? date.getTime() / 1000 : date.getTime());
             case REAL -> Double.valueOf(date.getTime() / DateTimes.MILLIS_OF_A_DAY + DateTimes.JULIAN_DAY_OF_1970);
             case TEXT -> format(zone).format(date);
+            case ISO -> store(fields(date, zone));
         };
     }
 

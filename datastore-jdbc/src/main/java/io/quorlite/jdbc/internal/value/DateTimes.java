@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * interpreted in the caller's time zone.
  */
 public final class DateTimes {
-    private static final TimeZone UTC = TimeZone.getTimeZone("UTC");
+    static final TimeZone UTC = TimeZone.getTimeZone("UTC");
     private static final int[] FIELDS = {
         Calendar.ERA,
         Calendar.YEAR,

@@ -19,6 +19,7 @@ import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TimeZone;
 import java.util.UUID;
 import java.util.function.Function;
@@ -63,9 +64,12 @@ public final class ObjectTypes {
                     value -> map(
                             timestamp(value), moment -> inDefaultZone(moment).toOffsetDateTime())));
 
+    private static final Set<Class<?>> INSTANTS = Set.of(Instant.class, OffsetDateTime.class, ZonedDateTime.class);
+
     private ObjectTypes() {}
 
-    static @Nullable Object as(@Nullable Object value, Class<?> type, DateStorage dates) throws SQLException {
+    /** Converts an SQLite value to {@code type}. */
+    public static @Nullable Object as(@Nullable Object value, Class<?> type, DateStorage dates) throws SQLException {
         Conversion conversion = KNOWN.get(type);
         if (conversion == null) {
             throw SqlExceptions.unsupported("conversion to " + type.getName() + " is not supported");
@@ -74,6 +78,10 @@ public final class ObjectTypes {
             return null;
         }
         try {
+            if (dates.dateClass() == DateStorage.DateClass.ISO && INSTANTS.contains(type) && value instanceof String) {
+                Timestamp moment = DateTimes.timestamp(value, DateTimes.UTC);
+                return moment == null ? null : conversion.of(moment.toInstant().toString());
+            }
             boolean isDate = java.util.Date.class.isAssignableFrom(type) || Temporal.class.isAssignableFrom(type);
             return conversion.of(isDate ? Objects.requireNonNull(dates.load(value, TimeZone.getDefault())) : value);
         } catch (DateTimeException | IllegalArgumentException e) {

@@ -17,6 +17,7 @@ import java.sql.SQLType;
 import java.sql.SQLXML;
 import java.sql.Time;
 import java.sql.Timestamp;
+import java.time.temporal.Temporal;
 import java.util.Calendar;
 import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ public interface Setters extends PreparedStatement {
     private void setConverted(int parameter, @Nullable Object value, @Nullable Calendar calendar) throws SQLException {
         if (value instanceof java.util.Date date) {
             set(parameter, dates().store(date, calendar == null ? TimeZone.getDefault() : calendar.getTimeZone()));
+        } else if (value instanceof Temporal temporal) {
+            set(parameter, dates().store(temporal));
         } else {
             set(parameter, Storage.of(value));
         }

@@ -1,0 +1,174 @@
+package io.quorlite.jdbc.internal.orm;
+
+import io.quorlite.jdbc.internal.SessionConnection;
+import io.quorlite.jdbc.internal.metadata.SqliteNames;
+import io.quorlite.jdbc.internal.value.DateStorage;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.hibernate.HibernateException;
+import org.hibernate.SessionFactory;
+import org.hibernate.SessionFactoryObserver;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.spi.BootstrapContext;
+import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.integrator.spi.Integrator;
+import org.hibernate.mapping.BasicValue;
+import org.hibernate.mapping.Column;
+import org.hibernate.mapping.Constraint;
+import org.hibernate.mapping.ForeignKey;
+import org.hibernate.mapping.Table;
+import org.hibernate.service.spi.SessionFactoryServiceRegistry;
+
+/** The checks at Hibernate's start for faults that would be silent: the wrong dialect, dates in another form, and constraints that a schema update could not add. */
+public final class MappingCheck implements Integrator {
+    private static final String UNIQUE_KEYS =
+            "SELECT i.name, c.name FROM pragma_index_list(?1) i, pragma_index_info(i.name) c WHERE i.\"unique\""
+                    + " AND NOT i.partial UNION SELECT '', name FROM pragma_table_info(?1) WHERE pk";
+    private static final String FOREIGN_KEYS = "SELECT id, \"from\" FROM pragma_foreign_key_list(?)";
+
+    /** Does nothing. Hibernate 5 fails to start without this variant. */
+    public void integrate(Metadata model, SessionFactoryImplementor factory, SessionFactoryServiceRegistry services) {}
+
+    @Override
+    public void integrate(Metadata model, BootstrapContext bootstrap, SessionFactoryImplementor factory) {
+        // By name, because an application with another database lacks the dialect's superclass.
+        String dialect = factory.getJdbcServices().getDialect().getClass().getName();
+        boolean isQuorlite = dialect.startsWith(getClass().getPackageName());
+        boolean updates = Stream.of("hibernate.hbm2ddl.auto", "jakarta.persistence.schema-generation.database.action")
+                .anyMatch(key -> "update"
+                        .equalsIgnoreCase(String.valueOf(factory.getProperties().get(key))));
+        if (isQuorlite || (dialect.equals(DialectSelection.COMMUNITY) && !DialectSelection.isHibernateTooOld())) {
+            factory.addObserver(new SessionFactoryObserver() {
+                @Override
+                public void sessionFactoryCreated(SessionFactory created) {
+                    check(model, factory.getJdbcServices().getBootstrapJdbcConnectionAccess(), isQuorlite, updates);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void disintegrate(SessionFactoryImplementor factory, SessionFactoryServiceRegistry services) {}
+
+    /** Returns the foreign keys that the mapping expects in the database. */
+    @SuppressWarnings("removal") // Hibernate 6.6 lacks the replacement
+    static List<ForeignKey> foreignKeys(Table table) {
+        return table.getForeignKeys().values().stream()
+                .filter(key -> key.isCreationEnabled() && key.isPhysicalConstraint())
+                .toList();
+    }
+
+    private static void check(Metadata model, JdbcConnectionAccess connections, boolean hasDialect, boolean updates) {
+        try {
+            Connection connection = connections.obtainConnection();
+            try {
+                if (hasDialect) {
+                    for (Table table : model.collectTableMappings()) {
+                        checkDates(connection, table);
+                        if (updates && table.isPhysicalTable()) {
+                            checkConstraints(connection, table);
+                        }
+                    }
+                } else if (SqliteNames.DRIVER_NAME.equals(
+                        connection.getMetaData().getDriverName())) {
+                    throw new HibernateException(
+                            "Hibernate chose SQLiteDialect without the connection's metadata, and would compare dates wrongly; remove hibernate.dialect or spring.jpa.database-platform, and allow JDBC metadata access");
+                }
+            } finally {
+                connections.releaseConnection(connection);
+            }
+        } catch (SQLException e) {
+            String message =
+                    "cannot check the dialect and the schema; if the database is Quorlite, do not set hibernate.dialect, or dates may be compared wrongly: "
+                            + e.getMessage();
+            if (!hasDialect && String.valueOf(e.getSQLState()).startsWith("08")) { // plain SQLite is never unreachable
+                throw new HibernateException(message, e);
+            }
+            warn(message);
+        }
+    }
+
+    /** Samples the date columns for values of another {@code date_class}. SQLite sorts every number before every text. */
+    private static void checkDates(Connection connection, Table table) throws SQLException {
+        DateStorage dates = connection.unwrap(SessionConnection.class).dates();
+        for (Column column : table.getColumns()) {
+            if (!table.isPhysicalTable()
+                    || !(column.getValue() instanceof BasicValue value)
+                    || DateExpressions.Kind.of(value.resolve().getJdbcType().getDefaultSqlTypeCode()) == null) {
+                continue;
+            }
+            try (PreparedStatement sample = connection.prepareStatement(
+                    "SELECT 1 FROM (SELECT `%s` v FROM `%s` LIMIT 10000) WHERE v %s '' LIMIT 1"
+                            .formatted(column.getName(), table.getName(), dates.isNumeric() ? ">" : "<"))) {
+                if (sample.executeQuery().next()) {
+                    String message = "column " + table.getName() + "." + column.getName()
+                            + " has dates that do not match date_class=" + dates.dateClass()
+                            + ", so they compare and sort wrongly; convert them as docs/guides/spring.md describes";
+                    if (dates.dateClass() == DateStorage.DateClass.ISO) {
+                        throw new HibernateException(message);
+                    }
+                    warn(message); // earlier releases started with such data
+                }
+            } catch (SQLSyntaxErrorException missing) {
+                // a script may create the table or column later
+            }
+        }
+    }
+
+    private static void checkConstraints(Connection connection, Table table) throws SQLException {
+        check(
+                connection,
+                table,
+                UNIQUE_KEYS,
+                Stream.concat(
+                                table.getUniqueKeys().values().stream().map(Constraint::getColumns),
+                                table.getColumns().stream()
+                                        .filter(Column::isUnique)
+                                        .map(List::of))
+                        .distinct()
+                        .toList(),
+                "unique constraint on %s; remove any duplicate rows, and create a unique index");
+        check(
+                connection,
+                table,
+                FOREIGN_KEYS,
+                foreignKeys(table).stream().map(Constraint::getColumns).toList(),
+                "foreign key on %s, which SQLite cannot add to an existing table; rebuild the table in a migration");
+    }
+
+    private static void check(
+            Connection connection, Table table, String query, List<List<Column>> expected, String advice)
+            throws SQLException {
+        if (expected.isEmpty()) {
+            return;
+        }
+        Map<String, Set<String>> found = new HashMap<>();
+        try (PreparedStatement statement = connection.prepareStatement(query)) {
+            statement.setString(1, table.getName());
+            for (ResultSet rows = statement.executeQuery(); rows.next(); ) {
+                found.computeIfAbsent(rows.getString(1), key -> new TreeSet<>(String.CASE_INSENSITIVE_ORDER))
+                        .add(String.valueOf(rows.getString(2)));
+            }
+        }
+        for (List<Column> constraint : expected) {
+            List<String> columns = constraint.stream().map(Column::getName).toList();
+            if (found.values().stream().noneMatch(key -> key.size() == columns.size() && key.containsAll(columns))) {
+                warn("table " + table.getName() + " lacks its " + advice.formatted(columns));
+            }
+        }
+    }
+
+    private static void warn(String message) {
+        System.getLogger(MappingCheck.class.getName()).log(System.Logger.Level.WARNING, message);
+    }
+}

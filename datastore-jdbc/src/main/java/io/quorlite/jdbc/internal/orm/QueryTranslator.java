@@ -1,0 +1,310 @@
+package io.quorlite.jdbc.internal.orm;
+
+import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
+import io.quorlite.jdbc.internal.value.DateStorage;
+import java.math.BigDecimal;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TimeZone;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.community.dialect.SQLiteSqlAstTranslator;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.query.sqm.ComparisonOperator;
+import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
+import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
+import org.hibernate.sql.ast.spi.SqlSelection;
+import org.hibernate.sql.ast.tree.SqlAstNode;
+import org.hibernate.sql.ast.tree.Statement;
+import org.hibernate.sql.ast.tree.expression.Any;
+import org.hibernate.sql.ast.tree.expression.BinaryArithmeticExpression;
+import org.hibernate.sql.ast.tree.expression.CaseSearchedExpression;
+import org.hibernate.sql.ast.tree.expression.CaseSimpleExpression;
+import org.hibernate.sql.ast.tree.expression.Every;
+import org.hibernate.sql.ast.tree.expression.Expression;
+import org.hibernate.sql.ast.tree.expression.FunctionExpression;
+import org.hibernate.sql.ast.tree.expression.JdbcParameter;
+import org.hibernate.sql.ast.tree.expression.QueryLiteral;
+import org.hibernate.sql.ast.tree.expression.SelfRenderingExpression;
+import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
+import org.hibernate.sql.ast.tree.predicate.BetweenPredicate;
+import org.hibernate.sql.ast.tree.predicate.InListPredicate;
+import org.hibernate.sql.ast.tree.update.Assignment;
+import org.hibernate.sql.exec.spi.JdbcOperation;
+import org.hibernate.sql.model.ast.ColumnWriteFragment;
+import org.hibernate.type.SqlTypes;
+import org.jspecify.annotations.Nullable;
+
+/** The SQL of one Hibernate query. SQLite has no date or decimal type, so this class adds the conversions that other databases apply implicitly. */
+final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTranslator<T> {
+    /** The delimiter of an operand's index in an SQL fragment. */
+    private static final String MARK = "\0";
+
+    private final List<SqlAstNode> operands = new ArrayList<>();
+    private final Map<SqlAstNode, Kind> neededKinds = new IdentityHashMap<>();
+    private final Set<SqlAstNode> numbers = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final DateExpressions dates;
+
+    QueryTranslator(SessionFactoryImplementor factory, Statement statement, DateStorage storage) {
+        super(factory, statement);
+        TimeZone zone = factory.getSessionFactoryOptions().getJdbcTimeZone();
+        dates = new DateExpressions(
+                storage, zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(), this::operand);
+    }
+
+    private String operand(SqlAstNode node) {
+        operands.add(node);
+        return "(" + MARK + (operands.size() - 1) + MARK + ")";
+    }
+
+    private void append(String fragment) {
+        String[] parts = fragment.split(MARK, -1);
+        for (int i = 0; i < parts.length; i++) {
+            if (i % 2 == 0) {
+                appendSql(parts[i]);
+            } else {
+                operands.get(Integer.parseInt(parts[i])).accept(this);
+            }
+        }
+    }
+
+    private static boolean isColumn(Expression expression) {
+        return expression.getColumnReference() != null;
+    }
+
+    private @Nullable Kind neededKind(SqlAstNode node) {
+        return neededKinds.getOrDefault(node, Kind.of(node));
+    }
+
+    /** Makes a date function, such as {@code current_timestamp}, yield the form of the column or expression that receives its value. */
+    private void assign(SqlAstNode target, @Nullable SqlAstNode value) {
+        Kind kind = neededKind(target);
+        if (kind != null && value != null) {
+            neededKinds.put(value, kind);
+        }
+    }
+
+    /** Prepares a value that a conditional expression may return. */
+    private void yields(Expression conditional, @Nullable SqlAstNode value) {
+        assign(conditional, value);
+        markNumber(value);
+    }
+
+    private void markNumber(@Nullable SqlAstNode node) {
+        numbers.add(node instanceof SqmParameterInterpretation parameter ? parameter.getResolvedExpression() : node);
+    }
+
+    @Override
+    public void visitSelfRenderingExpression(SelfRenderingExpression expression) {
+        String sql = dates.translate(expression, neededKind(expression));
+        if (expression instanceof FunctionExpression call) {
+            List<? extends SqlAstNode> arguments = call.getArguments();
+            if (List.of("coalesce", "ifnull", "nullif", "least", "greatest", "min", "max")
+                    .contains(call.getFunctionName())) {
+
+                arguments.forEach(argument -> yields(expression, argument));
+            } else if (call.getFunctionName().equals("locate") && arguments.size() == 3) {
+                sql = "(instr(substr(%2$s,%3$s),%1$s)+sign(instr(substr(%2$s,%3$s),%1$s))*(%3$s-1))"
+                        .formatted(operand(arguments.get(0)), operand(arguments.get(1)), operand(arguments.get(2)));
+            } else if (call.getFunctionName().equals("round")
+                    && arguments.size() == 2) { // SQLite ignores negative digits
+                sql = "iif(%2$s<0,round(%1$s/pow(10,-%2$s))*pow(10,-%2$s),round(%1$s,%2$s))"
+                        .formatted(operand(arguments.get(0)), operand(arguments.get(1)));
+            }
+        }
+        if (sql == null) {
+            super.visitSelfRenderingExpression(expression);
+        } else {
+            append(sql);
+        }
+    }
+
+    @Override
+    protected void visitCaseSearchedExpression(CaseSearchedExpression expression, boolean inSelect) {
+        expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
+        yields(expression, expression.getOtherwise());
+        super.visitCaseSearchedExpression(expression, inSelect);
+    }
+
+    @Override
+    protected void visitCaseSimpleExpression(CaseSimpleExpression expression, boolean inSelect) {
+        expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
+        yields(expression, expression.getOtherwise());
+        super.visitCaseSimpleExpression(expression, inSelect);
+    }
+
+    @Override
+    protected void visitSetAssignment(Assignment assignment) {
+        assign(assignment.getAssignable().getColumnReferences().get(0), assignment.getAssignedValue());
+        super.visitSetAssignment(assignment);
+    }
+
+    @Override
+    protected void visitInsertStatementOnly(InsertSelectStatement insert) {
+        List<List<Expression>> rows = new ArrayList<>();
+        if (insert.getSourceSelectStatement() == null) {
+            insert.getValuesList().forEach(values -> rows.add(values.getExpressions()));
+        } else {
+            insert.getSourceSelectStatement()
+                    .visitQuerySpecs(query -> rows.add(query.getSelectClause().getSqlSelections().stream()
+                            .map(SqlSelection::getExpression)
+                            .toList()));
+        }
+        for (List<Expression> row : rows) {
+            for (int i = 0; i < Math.min(row.size(), insert.getTargetColumns().size()); i++) {
+                assign(insert.getTargetColumns().get(i), row.get(i));
+            }
+        }
+        super.visitInsertStatementOnly(insert);
+    }
+
+    /** Translates the value of a {@code CurrentTimestamp} attribute. */
+    @Override
+    public void visitColumnWriteFragment(ColumnWriteFragment value) {
+        Kind kind = Kind.of(value);
+        if (kind != null && getDialect().currentTimestamp().equals(value.getFragment())) {
+            append(dates.now(kind));
+        } else {
+            super.visitColumnWriteFragment(value);
+        }
+    }
+
+    @Override
+    protected void renderComparison(Expression left, ComparisonOperator operator, Expression right) {
+        if (right instanceof Any any) {
+            append(quantified(operand(left), operator, any.getSubquery(), false));
+        } else if (right instanceof Every every) {
+            append(quantified(operand(left), operator, every.getSubquery(), true));
+        } else if (!compareDates(List.of(left, right), "%s" + operator.sqlText() + "%s")) {
+            super.renderComparison(left, operator, right);
+        }
+    }
+
+    /** Emulates {@code ALL} and {@code ANY}. The superclass swaps their operands. */
+    private String quantified(String value, ComparisonOperator operator, SqlAstNode query, boolean all) {
+        String rows = operand(query).replaceAll("[()]", ""); // a subquery brings its own parentheses
+        if (operator == (all ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL)) {
+            return value + (all ? " not in " : " in ") + rows;
+        }
+        return "iif(exists %1$s,%2$s%3$s min(v) from q) %4$s %2$s%3$s max(v) from q) %4$s %3$s iif(count(v)=count(*),%5$s,null) from q),%5$s)"
+                .formatted(
+                        rows, value + operator.sqlText(), "(with q(v) as " + rows + " select", all ? "and" : "or", all);
+    }
+
+    /** Overrides Hibernate 6.6, which has this method of the dialect here. */
+    protected boolean supportsSimpleQueryGrouping() {
+        return false;
+    }
+
+    @Override
+    public void visitBetweenPredicate(BetweenPredicate range) {
+        if (!compareDates(
+                List.of(range.getExpression(), range.getLowerBound(), range.getUpperBound()),
+                range.isNegated() ? "%s not between %s and %s" : "%s between %s and %s")) {
+            super.visitBetweenPredicate(range);
+        }
+    }
+
+    @Override
+    public void visitInListPredicate(InListPredicate list) {
+        if (!isColumn(list.getTestExpression())) {
+            list.getListExpressions().forEach(this::markNumber);
+        }
+        super.visitInListPredicate(list);
+    }
+
+    /** Prepares a comparison. Also appends it, and returns true, if its sides may be dates in different forms. */
+    private boolean compareDates(List<Expression> sides, String format) {
+        if (!isColumn(sides.get(0)) && !sides.stream().skip(1).allMatch(QueryTranslator::isColumn)) {
+            sides.forEach(this::markNumber);
+        }
+        List<Kind> kinds = sides.stream().map(Kind::of).filter(Objects::nonNull).toList();
+        if (kinds.size() < sides.size()) {
+            return false;
+        }
+        if (dates.storage().isNumeric()) {
+            List<Expression> columns =
+                    sides.stream().filter(QueryTranslator::isColumn).toList();
+            if (columns.isEmpty() || sides.stream().noneMatch(FunctionExpression.class::isInstance)) {
+                return false;
+            }
+            // SQL's current_timestamp writes text, which sorts after all numbers. Two ranges keep an index usable.
+            String hasText =
+                    columns.stream().map(column -> operand(column) + ">=''").collect(Collectors.joining(" or "));
+            append("(" + format.formatted(sides.stream().map(this::operand).toArray()) + " and (" + hasText
+                    + ") is not true or (" + hasText + ") and "
+                    + format.formatted(sides.stream()
+                            .map(side -> dates.as(Kind.INSTANT, side))
+                            .toArray()) + ")");
+            return true;
+        }
+        if (Set.copyOf(kinds).size() == 1) {
+            return false;
+        }
+        // Prefer the form of a column, so that SQLite can use its index. A date cannot hold the other side's time.
+        Kind common = sides.stream()
+                .filter(QueryTranslator::isColumn)
+                .map(Kind::of)
+                .filter(kind -> kind != Kind.DATE)
+                .findFirst()
+                .orElse(Collections.max(kinds));
+        append(format.formatted(sides.stream()
+                .map(side -> Kind.of(side) == common ? operand(side) : dates.as(common, side))
+                .toArray()));
+        return true;
+    }
+
+    /** Converts a decimal, which the driver binds as text. SQLite converts it only in a comparison with a column. */
+    @Override
+    public void visitParameter(JdbcParameter parameter) {
+        boolean isText = numbers.contains(parameter) && SqlTypes.isNumericOrDecimal(DateExpressions.typeOf(parameter));
+        appendSql(isText ? "(0+" : "");
+        super.visitParameter(parameter);
+        appendSql(isText ? ")" : "");
+    }
+
+    /** Avoids an integer division of decimals, which SQLite stores as integers if they have no fraction. */
+    @Override
+    public void visitBinaryArithmeticExpression(BinaryArithmeticExpression expression) {
+        if (expression.getOperator().getOperatorSqlText() == '/'
+                && Stream.of(expression.getLeftHandOperand(), expression.getRightHandOperand())
+                        .anyMatch(side -> DateExpressions.typeOf(side) != SqlTypes.OTHER
+                                && side.getExpressionType()
+                                                .getSingleJdbcMapping()
+                                                .getJdbcJavaType()
+                                                .getJavaTypeClass()
+                                        == BigDecimal.class)) {
+            append("(1.0*" + operand(expression.getLeftHandOperand()) + "/" + operand(expression.getRightHandOperand())
+                    + ")");
+        } else {
+            super.visitBinaryArithmeticExpression(expression);
+        }
+    }
+
+    /** Binds a date literal as a parameter, so that the driver converts it. */
+    @Override
+    public void visitQueryLiteral(QueryLiteral<?> literal) {
+        if (Kind.of(literal) == null || literal.getLiteralValue() == null) {
+            super.visitQueryLiteral(literal);
+        } else {
+            appendSql('?');
+            getParameterBinders().add(literal);
+        }
+    }
+
+    /** Omits the cast of a date, which SQLite would turn into its year. */
+    @Override
+    protected void renderCasted(Expression expression) {
+        if (Kind.of(expression) == null) {
+            super.renderCasted(expression);
+        } else {
+            render(expression, SqlAstNodeRenderingMode.DEFAULT);
+        }
+    }
+}
