@@ -13,6 +13,7 @@ import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.MalformedTokenException;
 import io.quorlite.node.internal.embedded.EmbeddedAdvice;
 import io.quorlite.node.internal.embedded.EmbeddedStart;
+import io.quorlite.node.internal.embedded.TemporaryStart;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.Node;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -52,11 +54,13 @@ public final class QuorliteNode implements AutoCloseable {
 
     private final DataFolder folder;
     private final Node node;
+    private final boolean temporary;
     private final Datastore store;
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CompletableFuture<@Nullable Throwable> stopped = new CompletableFuture<>();
 
-    private QuorliteNode(DataFolder folder, Node node) {
+    private QuorliteNode(DataFolder folder, Node node, boolean temporary) {
+        this.temporary = temporary;
         this.folder = folder;
         this.node = node;
         this.store = node.store().isolated();
@@ -64,7 +68,16 @@ public final class QuorliteNode implements AutoCloseable {
 
     /** Returns a builder of the node whose data is stored in {@code directory}. */
     public static Builder builder(Path directory) {
-        return new Builder(new DataFolder(directory));
+        return new Builder(new DataFolder(directory), false);
+    }
+
+    /**
+     * Returns a builder of a single node for tests. The node needs no fixed port, and opens none on Linux. {@link #close} deletes its data. It never joins a cluster,
+     * and ignores the settings for addresses and backups.
+     */
+    public static Builder temporary() {
+        Path directory = Path.of(System.getProperty("java.io.tmpdir"), "quorlite-" + UUID.randomUUID());
+        return new Builder(new DataFolder(directory), true);
     }
 
     /** Returns the store. Its requests wait for a leader, up to the request timeout. */
@@ -101,8 +114,13 @@ public final class QuorliteNode implements AutoCloseable {
      * @param uses the number of nodes that may join with the token
      * @throws IOException if the cluster has no quorum
      * @throws IllegalArgumentException if an argument is out of range
+     * @throws IllegalStateException if the node is temporary
      */
     public String createJoinToken(Duration lifetime, int uses) throws IOException {
+        if (temporary) {
+            throw new IllegalStateException(
+                    "a temporary node has no ports, so no node can join it; use QuorliteNode.builder");
+        }
         try {
             var request = new CreateTokenRequest(lifetime.toSeconds(), uses, null, null, "created by the application");
             return node.joins().createToken(request, AdminCaller.LOCAL).token();
@@ -137,6 +155,9 @@ public final class QuorliteNode implements AutoCloseable {
                     node.store().handOver(HANDOVER_TIMEOUT).join();
                 }
             } finally {
+                if (temporary) {
+                    TemporaryStart.delete(folder);
+                }
                 stopped.complete(failure);
             }
         });
@@ -144,14 +165,15 @@ public final class QuorliteNode implements AutoCloseable {
 
     private static IOException translate(AgentException error) {
         if (error.exitCode() == ExitCode.USAGE) {
-            throw new IllegalArgumentException(error.text());
+            throw new IllegalArgumentException(error.text(), error);
         }
-        return new IOException(error.text());
+        return new IOException(error.text(), error);
     }
 
     /** The settings of a node. A first start needs {@link #init}, {@link #join} or {@link #replicas}. Not thread-safe. */
     public static final class Builder {
         private final DataFolder folder;
+        private final boolean temporary;
         private final Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
         private Consumer<DatastoreConfig.Builder> sql = config -> {};
         private @Nullable JoinToken token;
@@ -159,7 +181,8 @@ public final class QuorliteNode implements AutoCloseable {
         private int replicas;
         private String secret = "";
 
-        private Builder(DataFolder folder) {
+        private Builder(DataFolder folder, boolean temporary) {
+            this.temporary = temporary;
             this.folder = folder;
         }
 
@@ -209,7 +232,7 @@ public final class QuorliteNode implements AutoCloseable {
             try {
                 this.token = JoinToken.parse(token.strip());
             } catch (MalformedTokenException e) {
-                throw new IllegalArgumentException("invalid join token: " + e.getMessage());
+                throw new IllegalArgumentException("invalid join token: " + e.getMessage(), e);
             }
             return this;
         }
@@ -248,9 +271,9 @@ public final class QuorliteNode implements AutoCloseable {
                         "a node has one way to find its cluster; call only one of init(), join() and replicas()");
             }
             try {
-                QuorliteNode started = new QuorliteNode(
-                        folder,
-                        new EmbeddedStart(folder, Map.copyOf(settings), init, token, replicas, secret, sql).start());
+                var start = new EmbeddedStart(folder, Map.copyOf(settings), init, token, replicas, secret, sql);
+                QuorliteNode started =
+                        new QuorliteNode(folder, temporary ? TemporaryStart.start(start) : start.start(), temporary);
                 var unused = started.node
                         .ended()
                         .whenComplete((closed, failure) ->

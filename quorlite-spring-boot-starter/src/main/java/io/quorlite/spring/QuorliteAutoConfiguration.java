@@ -5,6 +5,7 @@ import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.locks.Locks;
 import io.quorlite.node.QuorliteNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -12,15 +13,18 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /** The beans of an embedded node. Beans of the type {@code Consumer<QuorliteNode.Builder>} can add settings and SQL functions. */
@@ -29,6 +33,7 @@ import org.springframework.context.annotation.Configuration;
             "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
             "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration"
         })
+@ConditionalOnProperty(name = "quorlite.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(QuorliteProperties.class)
 public final class QuorliteAutoConfiguration {
     private static final Logger LOG = Loggers.getLogger(QuorliteAutoConfiguration.class);
@@ -44,12 +49,13 @@ public final class QuorliteAutoConfiguration {
             ObjectProvider<Consumer<QuorliteNode.Builder>> customizers,
             ApplicationEventPublisher events)
             throws Exception {
-        QuorliteNode.Builder builder = properties.builder();
-        customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
+
         // Spring's own shutdown hook waits for the start, so an instance without a quorum would ignore SIGTERM.
         Thread abort = new Thread(Thread.currentThread()::interrupt, "quorlite-abort-start");
         Runtime.getRuntime().addShutdownHook(abort);
         try {
+            QuorliteNode.Builder builder = properties.builder();
+            customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
             QuorliteNode node = builder.start();
             try {
                 awaitReady(node, properties.readyTimeout());
@@ -63,6 +69,8 @@ public final class QuorliteAutoConfiguration {
                 }
             });
             return node;
+        } catch (IOException | IllegalArgumentException | TimeoutException e) {
+            throw StartFailure.of(e);
         } finally {
             try {
                 Runtime.getRuntime().removeShutdownHook(abort);
@@ -87,9 +95,20 @@ public final class QuorliteAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnMissingBean(DataSource.class)
+    @Conditional(ExistingData.NoUrl.class)
+    @ConditionalOnMissingBean(
+            value = DataSource.class,
+            type = {
+                "org.springframework.boot.autoconfigure.jdbc.JdbcConnectionDetails",
+                "org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails"
+            })
     QuorliteDataSource dataSource(QuorliteNode node, QuorliteProperties properties) {
-        return node.store().databases().dataSource(properties.database()).immediate();
+        return properties.dataSource(node);
+    }
+
+    @Bean
+    static ExistingData quorliteExistingData(ConfigurableListableBeanFactory beans) {
+        return new ExistingData(beans);
     }
 
     @Bean

@@ -1,8 +1,10 @@
 package io.quorlite.spring;
 
+import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.node.QuorliteNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -11,6 +13,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /** The properties that {@code docs/guides/embedding.md} describes. */
 @ConfigurationProperties("quorlite")
 record QuorliteProperties(
+        @DefaultValue("true") boolean enabled,
+        boolean temporary,
         @DefaultValue("") String directory,
         @DefaultValue("app") String database,
         @DefaultValue("") String name,
@@ -20,16 +24,36 @@ record QuorliteProperties(
         int replicas,
         @DefaultValue("") String secret,
         @Nullable Duration readyTimeout,
+        @DefaultValue("immediate") TransactionMode transactionMode,
+        @DefaultValue Map<String, String> options,
         @DefaultValue Map<String, String> settings) {
 
+    enum TransactionMode {
+        DEFERRED,
+        IMMEDIATE
+    }
+
+    QuorliteDataSource dataSource(QuorliteNode node) {
+        Map<String, String> driver = new HashMap<>(Map.of("transaction_mode", transactionMode.name()));
+        // Spring binds QUORLITE_OPTIONS_DATE_CLASS as date.class.
+        options.forEach((key, value) -> driver.put(key.replaceAll("[.-]", "_"), value));
+        var source = StartFailure.naming(
+                "quorlite.database", () -> node.store().databases().source(database));
+        return StartFailure.naming("quorlite.options", () -> new QuorliteDataSource(source, driver));
+    }
+
     QuorliteNode.Builder builder() {
-        if (directory.isBlank()) {
-            throw new IllegalArgumentException("Quorlite has no data directory; set quorlite.directory");
+        if (directory.isBlank() && !temporary) {
+            throw new IllegalArgumentException(
+                    "Quorlite has no data directory; set quorlite.directory, or quorlite.temporary=true in a test");
         }
-        QuorliteNode.Builder node = QuorliteNode.builder(Path.of(directory));
-        settings.forEach(node::set);
+        QuorliteNode.Builder node = temporary ? QuorliteNode.temporary() : QuorliteNode.builder(Path.of(directory));
+        settings.forEach((key, value) -> StartFailure.naming("quorlite.settings." + key, () -> node.set(key, value)));
         if (!name.isBlank()) {
             node.name(name);
+        }
+        if (temporary) {
+            return node;
         }
         if (!advertise.isBlank()) {
             node.advertise(advertise);
@@ -38,10 +62,10 @@ record QuorliteProperties(
             node.init();
         }
         if (!joinToken.isBlank()) {
-            node.join(joinToken);
+            StartFailure.naming("quorlite.join-token", () -> node.join(joinToken));
         }
         if (replicas != 0) {
-            node.replicas(replicas, secret);
+            StartFailure.naming("quorlite.replicas and quorlite.secret", () -> node.replicas(replicas, secret));
         }
         return node;
     }

@@ -67,6 +67,8 @@ final class ClientPorts {
         if (security != null) {
             config.security(
                     new EtcdServerConfig.Security(security.certificates().tls(), security.etcdCheck()));
+        }
+        if (security != null || settings.listenClient().isEmpty()) {
             if (EventLoops.hasUnixSockets()) {
                 config.listen(localSocket(folder));
             } else if (settings.listenClient().isEmpty()) {

@@ -179,7 +179,7 @@ public record NodeSettings(
 
     private static List<PeerAddress> clientAddresses(Configuration config, String host) {
         List<String> texts = config.texts(SettingKey.LISTEN_CLIENT);
-        if (config.isSecured() && texts.equals(List.of(OFF))) {
+        if (texts.equals(List.of(OFF))) {
             return List.of();
         }
         List<PeerAddress> addresses = new ArrayList<>();
