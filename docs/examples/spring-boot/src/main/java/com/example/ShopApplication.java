@@ -1,5 +1,6 @@
 package com.example;
 
+import java.time.Instant;
 import java.util.List;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -28,7 +29,7 @@ public class ShopApplication {
     @PutMapping("/sales/{id}")
     @Transactional
     public void sell(@PathVariable String id) {
-        sql.update("INSERT INTO sale VALUES (?) ON CONFLICT DO NOTHING", id);
+        sql.update("INSERT INTO sale VALUES (?, ?) ON CONFLICT DO NOTHING", id, Instant.now());
     }
 
     @GetMapping("/sales")
