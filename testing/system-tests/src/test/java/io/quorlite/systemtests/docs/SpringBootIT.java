@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -148,7 +149,8 @@ class SpringBootIT {
                 status,
                 LIMIT,
                 () -> !process(instance).isAlive()
-                        || request(instance, "GET", "/actuator/health").contains(status));
+                        || request(instance, "GET", "/actuator/health/readiness")
+                                .contains(status));
         assertThat(process(instance).isAlive()).as("instance %d runs", instance).isTrue();
     }
 
@@ -246,6 +248,51 @@ class SpringBootIT {
         join(1, 0);
         join(2, 0);
         awaitCompleteCluster();
+    }
+
+    @Test
+    void rollingRestartFailsNoRequestToARunningInstance() throws Exception {
+        boot = "4.2.0";
+        for (int each : ALL) {
+            start(each, REPLICA);
+        }
+        awaitCompleteCluster();
+        // The leader goes first, so that at least one restart transfers the leadership.
+        int leader = leads(0) ? 0 : leads(1) ? 1 : 2;
+        for (int turn : ALL) {
+            int restarted = (leader + turn) % 3;
+            AtomicBoolean done = new AtomicBoolean();
+            List<FutureTask<Integer>> clients = Stream.of(1, 1, 2, 2)
+                    .map(offset -> new FutureTask<>(() -> sellUntil(done, (restarted + offset) % 3)))
+                    .toList();
+            clients.forEach(client -> new Thread(client).start());
+            try {
+                process(restarted).destroy();
+                assertThat(process(restarted).onExit()).succeedsWithin(LIMIT);
+                start(restarted, REPLICA);
+                awaitHealth(restarted, "UP");
+            } finally {
+                done.set(true);
+            }
+            for (FutureTask<Integer> client : clients) {
+                assertThat(client.get()).isPositive();
+            }
+            awaitCompleteCluster();
+        }
+    }
+
+    /** Records sales without retries, and returns their number. */
+    private int sellUntil(AtomicBoolean done, int instance) throws InterruptedException {
+        int count = 0;
+        for (; !done.get(); count++) {
+            String id = UUID.randomUUID().toString();
+            assertThat(request(instance, "PUT", "/sales/" + id))
+                    .as("a sale on instance %d", instance)
+                    .startsWith("200");
+            sold.add(id);
+            Thread.sleep(20); // leaves processor time for the starting instance
+        }
+        return count;
     }
 
     @ParameterizedTest
