@@ -227,6 +227,10 @@ public final class WritableReplica implements AutoCloseable {
         return builder.begin(timeMillis, foreignKeysOff, session);
     }
 
+    Path file() {
+        return file;
+    }
+
     /** Returns the path at which a write may create a temporary database file. */
     Path temporaryFile() {
         return DatabaseFiles.sibling(file, ".vacuum.copy");

@@ -9,6 +9,7 @@ import io.quorlite.internal.sql.write.ScheduledTransaction.Call;
 import io.quorlite.internal.sql.write.ScheduledTransaction.Interruption;
 import io.quorlite.internal.sql.write.WriteQueue.Step;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.Loggers;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -16,12 +17,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The state of a database's write lock, and its transitions. A transition never rolls back or proposes; it schedules that
  * work, which {@link #nextEffect} returns. Guarded by the lock of {@link WriteScheduler}.
  */
 final class WriteState {
+    private static final Logger LOG = Loggers.getLogger(WriteState.class);
+
     /** How long a transaction waits for the write lock while the replication of the previous group makes no progress. */
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
@@ -163,6 +167,12 @@ final class WriteState {
                     ? null
                     : SqlFailure.conflict("timed out waiting for the write lock, because replication has made no"
                             + " progress for 10 s; retry the transaction");
+        }
+        if (queue.reportsLongWait(scheduled, sinceNanos)) {
+            LOG.warn(
+                    "a write to {} has waited 3 s for the write lock, whose holder {}; keep transactions short, and mark readers as read-only",
+                    replica.file(),
+                    queue.isHolderCalling() ? "is running a statement" : "is idle in its transaction");
         }
         return queue.hasTimedOut(scheduled, sinceNanos)
                 ? SqlFailure.conflict("timed out waiting for the write lock, because another transaction has held it"
