@@ -164,7 +164,7 @@ class ArchitectureTest {
     /** Classes that write only temporary files, caches or output for the user. */
     private static final String WRITE_NO_STATE = """
             WarmUpCommand InspectCommand DownloadedBackup SegmentDownloads StagedFile TimelineReplay SnapshotArchive StartNotice
-            EtcdCommand HttpPeers TemporaryDirectory RunFiles AgentHosting FileReader SqliteFile TerminalPrompt HostChecks
+            EtcdCommand HttpPeers TemporaryDirectory TemporaryStart RunFiles AgentHosting FileReader SqliteFile TerminalPrompt HostChecks
             Downloads Uploads UpgradeStateFile RotatingLog
             """;
 
