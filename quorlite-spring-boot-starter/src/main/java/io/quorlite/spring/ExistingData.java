@@ -10,6 +10,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.node.QuorliteNode;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
@@ -34,6 +36,14 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
     static final class NoUrl implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            // A test that excludes Boot's data source wants none. A persistent node keeps providing one, as in 0.5.
+            if (context.getEnvironment().getProperty("quorlite.temporary", Boolean.class, false)
+                    && ConditionEvaluationReport.get(Objects.requireNonNull(context.getBeanFactory()))
+                            .getExclusions()
+                            .stream()
+                            .anyMatch(name -> name.endsWith(".DataSourceAutoConfiguration"))) {
+                return false;
+            }
             return !ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", context.getClassLoader())
                     || Stream.of("url", "jndi-name")
                             .allMatch(key -> context.getEnvironment()
