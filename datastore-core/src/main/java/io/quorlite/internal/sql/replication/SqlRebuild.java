@@ -14,9 +14,11 @@ import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,6 +39,12 @@ public final class SqlRebuild implements AutoCloseable {
     private static final Logger log = Loggers.getLogger(SqlRebuild.class);
     private static final long POLL_MILLIS = 200;
 
+    /**
+     * The ticks after which a follower replaces a database whose statement hangs. Until then, the database keeps the
+     * Raft log from being compacted.
+     */
+    private static final int BLOCKED_TICKS_MAX = 60;
+
     private final String name;
     private final StoreState state;
     private final AppliedIndex applied;
@@ -46,6 +54,7 @@ public final class SqlRebuild implements AutoCloseable {
     private final Executor threads;
     private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicLong done = new AtomicLong();
+    private final Map<SqlDatabase, Integer> blockedTicks = new ConcurrentHashMap<>();
     private volatile boolean closed;
     private volatile Fitness fitness = Fitness.FIT;
     private String obstacle = ""; // the last logged reason why a repair could not proceed
@@ -82,6 +91,7 @@ public final class SqlRebuild implements AutoCloseable {
      */
     public void tick() {
         databases.checkStatements(replication.isLeader());
+        blockedTicks.keySet().removeIf(database -> !database.isBlockedByStatement());
         if (state.outOfService() != null) {
             return; // the key-value database is being rebuilt, and its snapshot replaces all SQL databases too
         }
@@ -147,7 +157,13 @@ public final class SqlRebuild implements AutoCloseable {
         boolean lacksSpace = false;
         for (long id : databases.paused()) {
             SqlDatabase database = databases.get(id);
-            if (database == null || !database.isResumeDue()) {
+            if (database != null
+                    && database.isBlockedByStatement()
+                    && replication.canFetchDatabase()
+                    && !replication.isLeader()
+                    && blockedTicks.merge(database, 1, Integer::sum) > BLOCKED_TICKS_MAX) {
+                needingSnapshot.add(id);
+            } else if (database == null || !database.isResumeDue()) {
                 lacksSpace = true;
             } else if (database.hasAllUnapplied()) {
                 log.info("{} resumes its paused SQL database {}", name, Long.toHexString(id));

@@ -396,11 +396,14 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return health.hasHungReader();
     }
 
+    /** Returns whether a hung statement keeps this database's file from being reopened. */
+    public boolean isBlockedByStatement() {
+        return file.hasHungWriter() || !released().isDone();
+    }
+
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
     public boolean isResumeDue() {
-        return !file.hasHungWriter()
-                && released().isDone()
-                && (health.isSuspended() ? health.isRetryDue() : applier.hasSpaceToResume());
+        return !isBlockedByStatement() && (health.isSuspended() ? health.isRetryDue() : applier.hasSpaceToResume());
     }
 
     /**

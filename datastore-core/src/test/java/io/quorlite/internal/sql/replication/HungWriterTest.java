@@ -129,6 +129,32 @@ class HungWriterTest {
     }
 
     @Test
+    void followerFetchesSnapshotIfItsWriterKeepsHanging() throws Exception {
+        try (LoopbackCluster cluster = start(Duration.ofSeconds(1))) {
+            int first = cluster.leader();
+            Datastore hung = cluster.member(first);
+            FutureTask<Long> write = hang(hung);
+            try {
+                await("another leader", () -> cluster.leader() != first);
+                value(cluster.member(cluster.leader()), "INSERT INTO t VALUES (10) RETURNING a");
+                SqlRebuild rebuild = DatastoreAccess.node(hung).sql().rebuild();
+                await("a snapshot", () -> {
+                    rebuild.tick();
+                    return rebuild.done() > 0;
+                });
+
+                assertThat(isReported(hung)).isFalse();
+                assertThat(TestSqlClient.awaitValues(hung, "app", "SELECT group_concat(a) FROM t"))
+                        .containsExactly("10");
+            } finally {
+                released.countDown();
+            }
+            assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+            await("the closing of the old file", () -> !isAnyThreadIn("closeAfterReturn"));
+        }
+    }
+
+    @Test
     void deposedLeaderDoesNotBlockItsTimerOnHungWriter() throws Exception {
         try (LoopbackCluster cluster = start(Duration.ofMinutes(10))) {
             int first = cluster.leader();

@@ -405,7 +405,7 @@ final class ClusterSummary {
                 return new Health(
                         "degraded",
                         "serves all data except these SQL databases, which are suspended because its disk is full"
-                                + " (they resume automatically after space is freed), a statement hangs, or an error occurred (see its log): "
+                                + " (they resume automatically after space is freed) or an error occurred, or which a hung statement impairs (see its log): "
                                 + String.join(", ", suspended));
             }
             if (progress != null && progress.copying()) {
