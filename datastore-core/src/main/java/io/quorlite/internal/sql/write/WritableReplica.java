@@ -36,6 +36,7 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,8 @@ import org.sqlite.SQLiteErrorCode;
  * {@link PageApplier} or {@link LegacyFormat} applies the groups that the Raft log has committed. Not thread-safe: only the holder of the write lock may use it.
  */
 public final class WritableReplica implements AutoCloseable {
+    private static final AtomicLong TEMPORARY_FILES = new AtomicLong();
+
     /** Small page caches: there may be a thousand databases with several readers each, and the operating system caches the pages too. */
     private static final SqliteDatabase.Caches CACHES = new SqliteDatabase.Caches(4 << 10, 1 << 10);
 
@@ -231,9 +234,9 @@ public final class WritableReplica implements AutoCloseable {
         return file;
     }
 
-    /** Returns the path at which a write may create a temporary database file. */
+    /** Returns a path for a temporary database file. It is unique, because a hung VACUUM may delete its file late. */
     Path temporaryFile() {
-        return DatabaseFiles.sibling(file, ".vacuum.copy");
+        return DatabaseFiles.sibling(file, ".vacuum-" + TEMPORARY_FILES.incrementAndGet() + ".copy");
     }
 
     /** Returns whether the disk has space to replicate a rebuilt copy of the whole database. */
