@@ -72,6 +72,10 @@ public final class ImportCheck {
     private static final Pattern MISSING_EXTENSION =
             Pattern.compile("(no such|unknown) (module|function|collation|tokenizer)");
 
+    /** Finds the tables with an index. The primary key of a table without rowids has no row in the schema. */
+    private static final String INDEXED_TABLES = "SELECT DISTINCT tbl_name FROM main.sqlite_schema"
+            + " WHERE type = 'index' OR rootpage > 0 AND sql LIKE '%WITHOUT%ROWID%'";
+
     private static final String TABLES_BY_ROOT =
             "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage ";
 
@@ -164,8 +168,7 @@ public final class ImportCheck {
             checkSchema(connection);
             SchemaCheck.requireSafeDepth(connection);
             guarded(collations, () -> checkPages(connection));
-            for (String table :
-                    texts(connection, "SELECT DISTINCT tbl_name FROM main.sqlite_schema WHERE type = 'index'")) {
+            for (String table : texts(connection, INDEXED_TABLES)) {
                 // An export or a backup must load even if only the first rows of a table can be compared.
                 if (!completes(collations, writer.limits(), () -> checkIndexes(connection, table))) {
                     log.warn(
@@ -301,6 +304,9 @@ public final class ImportCheck {
     private static void checkIndexes(Connection connection, String table) throws SQLException, SqlFailure {
         try {
             for (String finding : texts(connection, "PRAGMA main.integrity_check(" + quoted(table, "'") + ")")) {
+                if (finding.startsWith("row not in PRIMARY KEY order")) {
+                    throw rejected(finding + "; use the collation that wrote the file, or load a dump of it");
+                }
                 if (INDEX_FINDING.matcher(finding).find()) {
                     throw rejected(finding + "; run REINDEX on the file");
                 }

@@ -40,6 +40,12 @@ class ImportCheckTest {
     }
 
     @Test
+    void rejectsTableWithoutRowidThatHasAnotherOrder() throws Exception {
+        write("WITHOUT ROWID", "");
+        assertThatThrownBy(() -> check(Comparator.reverseOrder(), false)).hasMessageContaining("PRIMARY KEY order");
+    }
+
+    @Test
     void rejectsForeignKeysThatItCannotCheck() throws Exception {
         write("", "CREATE TABLE c(a REFERENCES t); INSERT INTO c SELECT a FROM t");
         assertThatThrownBy(() -> check(Comparator.naturalOrder(), false))
