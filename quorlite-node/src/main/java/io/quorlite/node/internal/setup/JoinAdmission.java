@@ -87,7 +87,9 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
         try {
             grant = exchange.send(millis -> request(parsed, request, node, millis, folder, limit), limit);
         } catch (AgentException e) {
-            if (e.exitCode() != ExitCode.TIMEOUT && setup != null) {
+            if (e.exitCode() != ExitCode.TIMEOUT
+                    && setup != null
+                    && JoinTicket.read(folder).isEmpty()) {
                 // the cluster did not admit this node, so delete the key pair and empty directories
                 cleanUp(folder, pki);
             }
@@ -138,8 +140,8 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
 
     private static void cleanUp(DataFolder folder, PkiDirectory pki) throws IOException {
         pki.deleteJoinKeys();
-        Files.deleteIfExists(folder.pki());
         try {
+            Files.deleteIfExists(folder.pki());
             if (!InPlaceMove.isNeeded(folder.root())) {
                 Files.deleteIfExists(folder.root());
             }

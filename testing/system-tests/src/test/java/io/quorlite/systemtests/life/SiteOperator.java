@@ -204,7 +204,10 @@ final class SiteOperator {
         }
         for (MatchResult token :
                 find("nat1_\\S+", member.command("add-node -o quiet").text())) {
-            host.command("join --reset --yes " + token.group() + host.identity());
+            Reply reply = host.command("join --reset --yes " + token.group() + host.identity());
+            for (MatchResult advice : find("To cancel that join: .* (remove-node \\S+)", reply.text())) {
+                member.command(advice.group(1) + " --yes");
+            }
         }
     }
 

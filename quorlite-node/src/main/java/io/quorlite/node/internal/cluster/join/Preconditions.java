@@ -194,7 +194,8 @@ final class Preconditions {
         String hint = whose.equals("a member")
                 ? "Choose another name or address. If that member is permanently gone, remove it first: "
                         + Suggestion.on("a member", "remove-node " + name)
-                : "Choose another name or address, or wait until the other node's join has completed or timed out.";
+                : "Choose another name or address, or wait until the other node's join has completed or timed out. To cancel that join: "
+                        + Suggestion.on("a member", "remove-node " + name);
         if (name.equals(request.name())) {
             throw new AgentException(
                     ExitCode.CONFLICT,
