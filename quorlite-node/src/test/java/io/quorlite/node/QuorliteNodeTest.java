@@ -96,6 +96,7 @@ class QuorliteNodeTest {
         QuorliteNode.Builder only = node("a").init();
         try (QuorliteNode first = ready(only)) {
             first.store().put(PUT).join();
+            Polling.await("the list of peers", () -> Files.exists(folder.resolve("a/peers")));
         }
         for (String store : List.of("a/db", "a/raft")) {
             for (Path file : Directories.files(folder.resolve(store))) {
@@ -105,6 +106,11 @@ class QuorliteNodeTest {
         assertThatThrownBy(() -> start(only))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("the only member", "QUORLITE_SALVAGE=a@", "quorlite recover salvage");
+
+        Files.delete(folder.resolve("a/peers"));
+        assertThatThrownBy(() -> start(only))
+                .hasMessageContaining("If the other members have a quorum")
+                .hasMessageNotContaining("the only member");
     }
 
     @Test

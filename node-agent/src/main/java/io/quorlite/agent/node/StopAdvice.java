@@ -25,16 +25,17 @@ public final class StopAdvice {
                         .orElse("")
                 + "node-agent recover salvage" + directory;
         int others = Peers.ofStoppedNode(folder).size();
-        if (others == 0) {
+        if (Peers.isKnownAlone(folder)) {
             return "This node is the only member. To keep the intact data and list any loss: " + salvage;
         }
         String replace = Files.isDirectory(folder.pki())
                 ? Suggestion.on("a member", "remove-node <name>") + "; " + Suggestion.on("a member", "add-node")
                         + "; then here: node-agent join --reset <token>" + directory
                 : "run 'etcdctl member remove' and 'etcdctl member add', and start it with an empty directory";
-        return "The cluster has " + (others + 1) + " members. If the others have a quorum, replace this one: " + replace
+        return (others == 0 ? "This node has lost its list of members" : "The cluster has " + (others + 1) + " members")
+                + ". If the others have a quorum, replace this one: " + replace
                 + ". If they cannot regain one: " + Suggestion.on("an intact member", "recover force-single")
-                + ". If no member is intact: " + salvage;
+                + ". If no other member is intact: " + salvage;
     }
 
     /** Returns the error for a failure that corrupt files have caused. */

@@ -24,11 +24,11 @@ public final class EmbeddedAdvice {
                 SalvageRequest.ifNeededIn(folder)
                                 .map(request -> request.instructions() + ", or run ")
                                 .orElse("") + "quorlite recover salvage" + Suggestion.dataDir(folder.root());
-        String before = Peers.ofStoppedNode(folder).isEmpty()
+        String before = Peers.isKnownAlone(folder)
                 ? "This node is the only member. To keep the intact data and list any loss: "
                 : "If the other members have a quorum, " + REPLACE + "If they cannot regain one: "
                         + Suggestion.on("an intact member", "quorlite", "recover force-single")
-                        + ". If no member is intact: ";
+                        + ". If no other member is intact: ";
         return new IOException(failure.getMessage() + "\n" + before + salvage, failure);
     }
 

@@ -123,6 +123,17 @@ public record Peers(String clusterId, List<Peer> others) {
         return lastKnown(folder);
     }
 
+    /** Returns whether a stopped node's files prove that it is the only member. Lost files prove nothing. */
+    public static boolean isKnownAlone(DataFolder folder) {
+        try {
+            return ofStoppedNode(folder).isEmpty()
+                    && (!read(folder).clusterId.isEmpty()
+                            || new Salvage(folder.root()).position().lastIndex() > 0);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Changes the cached addresses of a stopped node's peers, by member ID. The admin ports stay the same. */
     public static void move(DataFolder folder, Map<Long, PeerAddress> addresses) throws IOException {
         Peers before = read(folder);
