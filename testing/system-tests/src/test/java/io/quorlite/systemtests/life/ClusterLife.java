@@ -158,7 +158,7 @@ final class ClusterLife implements AutoCloseable {
                 stop(site.hosts);
                 Path production = site.image();
                 boot(random.nextBoolean() ? production : pick(images));
-                operator.heal();
+                healAndWrite();
                 write(first, true);
                 boot(production);
             }
@@ -285,8 +285,7 @@ final class ClusterLife implements AutoCloseable {
         }
     }
 
-    /** Checks that each owed write is served by every node, or is in a timeline that the status names. */
-    private void judge() throws Exception {
+    private void healAndWrite() throws Exception {
         // After a boot from an image, the backup's status is that of the image until the uploader has run.
         assertThat(eventually(Duration.ofMinutes(2), () -> {
                     operator.heal();
@@ -296,6 +295,11 @@ final class ClusterLife implements AutoCloseable {
                 .as("a write after the recovery")
                 .isTrue();
         operator.heal();
+    }
+
+    /** Checks that each owed write is served by every node, or is in a timeline that the status names. */
+    private void judge() throws Exception {
+        healAndWrite();
         Set<String> served = served(first);
         ledger.salvaged(operator.salvages, served);
         operator.salvages = "";

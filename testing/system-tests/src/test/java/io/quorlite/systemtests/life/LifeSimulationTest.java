@@ -3,6 +3,7 @@ package io.quorlite.systemtests.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Hunt;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.Seeds;
 import java.io.IOException;
@@ -38,9 +39,18 @@ class LifeSimulationTest {
 
     @Test
     void acknowledgedWritesAreServedOrNamedAsLost() throws Exception {
-        List<String> seeds = LongStream.of(Seeds.take(Integer.getInteger("life.seeds", 24)))
-                .mapToObj(String::valueOf)
-                .toList();
+        run(Seeds.take(Integer.getInteger("life.seeds", 24)));
+    }
+
+    /** A clone of a replaced cluster, a member without its log and its list of peers, and a power cut in a join. */
+    @Test
+    @Hunt
+    void formerlyFailingSeedsPass() throws Exception {
+        run(82631, 82743, 82803);
+    }
+
+    private void run(long... numbers) throws Exception {
+        List<String> seeds = LongStream.of(numbers).mapToObj(String::valueOf).toList();
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx1500m",
