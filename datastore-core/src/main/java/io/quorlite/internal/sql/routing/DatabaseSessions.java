@@ -88,7 +88,7 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
                 // would retry forever.
                 () -> leading.getAsBoolean() || database.isClosed(),
                 database::isClosed,
-                new CallRepeater(failover, timeoutNanos));
+                new CallRepeater(failover, timeoutNanos, database.hangNanosMin()));
     }
 
     private Session openLocal(SqlDatabase database, DrainableSession.@Nullable Origin origin) throws SessionException {
