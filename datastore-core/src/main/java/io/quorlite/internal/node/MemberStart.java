@@ -1,6 +1,7 @@
 package io.quorlite.internal.node;
 
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.LogPosition;
 import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.directory.RaftRepair;
@@ -51,11 +52,15 @@ record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnv
         if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(cause -> cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException)) {
             try {
+                LogPosition position = new Salvage(config.directory()).position();
+                String salvage = "this is the only member, run: node-agent recover salvage"
+                        + Suggestion.dataDir(config.directory());
+                String replace = "remove this member from its cluster, and add it again with an empty directory";
+                // a lost log names no other members either
                 failure.addSuppressed(new IOException(
-                        new Salvage(config.directory()).position().members().size() == 1
-                                ? "this is the only member; run: node-agent recover salvage"
-                                        + Suggestion.dataDir(config.directory())
-                                : "remove this member from its cluster, and add it again with an empty directory"));
+                        position.members().size() > 1
+                                ? replace
+                                : position.lastIndex() > 0 ? "since " + salvage : replace + "; or, if " + salvage));
             } catch (IOException unreadable) {
                 failure.addSuppressed(unreadable);
             }

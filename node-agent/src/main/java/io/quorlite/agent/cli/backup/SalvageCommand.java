@@ -126,6 +126,8 @@ final class SalvageCommand extends AgentCommand {
         if (!others.isEmpty()) {
             progress.say("Writes that only the " + others.size()
                     + " other members have are lost. Prefer a member whose data is intact.");
+        } else if (!Peers.isKnownAlone(folder())) {
+            progress.say(SalvageRecovery.UNKNOWN_MEMBERS);
         }
         if (!dryRun && !accepted && !(losses.isEmpty() && others.isEmpty())) {
             throw new AgentException(

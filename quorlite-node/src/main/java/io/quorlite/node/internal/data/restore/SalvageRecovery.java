@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A recovery that replaces a stopped node's corrupt data with a copy of its intact parts. The copy is built during the validation, because only then are the losses known. Holds the directory's lock until it is closed. Not thread-safe. */
 public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseable {
+    /** The warning for a node that cannot tell whether it has peers. */
+    public static final String UNKNOWN_MEMBERS =
+            "This node has lost its list of members. If another member has the data, do not salvage: that would create a second cluster.";
+
     /** The free space below which a failure is put down to the disk, because not every error names its cause. */
     private static final long FULL_BYTES = 1 << 20;
 

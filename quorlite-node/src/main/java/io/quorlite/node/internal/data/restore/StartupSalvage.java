@@ -53,6 +53,9 @@ public final class StartupSalvage {
         }
         List<Member> others = Peers.ofStoppedNode(folder);
         LOG.warn("salvaging this node's data, as {} requests", SalvageRequest.VARIABLE);
+        if (others.isEmpty() && !Peers.isKnownAlone(folder)) {
+            LOG.warn(SalvageRecovery.UNKNOWN_MEMBERS);
+        }
         StartNotice.post(folder, "it is salvaging its data");
         LogPosition position = new Salvage(folder.root()).position();
         String accepting =
