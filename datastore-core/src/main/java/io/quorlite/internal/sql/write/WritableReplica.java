@@ -68,6 +68,7 @@ public final class WritableReplica implements AutoCloseable {
     private final GroupBuilder builder;
     private final PageApplier applier;
     private final LegacyFormat legacy;
+    private final long temporaryNumber = TEMPORARY_FILES.incrementAndGet();
 
     private volatile boolean hasHungReader;
     private boolean checkpointDue;
@@ -234,9 +235,9 @@ public final class WritableReplica implements AutoCloseable {
         return file;
     }
 
-    /** Returns a path for a temporary database file. It is unique, because a hung VACUUM may delete its file late. */
+    /** Returns a path for a temporary database file. A successor has another, which a hung VACUUM cannot delete. */
     Path temporaryFile() {
-        return DatabaseFiles.sibling(file, ".vacuum-" + TEMPORARY_FILES.incrementAndGet() + ".copy");
+        return DatabaseFiles.sibling(file, ".vacuum-" + temporaryNumber + ".copy");
     }
 
     /** Returns whether the disk has space to replicate a rebuilt copy of the whole database. */
