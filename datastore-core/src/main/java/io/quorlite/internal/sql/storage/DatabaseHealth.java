@@ -94,7 +94,7 @@ final class DatabaseHealth implements Consumer<Throwable> {
     }
 
     /** Logs a hung statement if it is new, and suspends the database unless this member leads. */
-    void reportHungWriter(boolean isNew, boolean leads) {
+    void reportHungStatement(boolean isNew, boolean leads) {
         String reason = "a statement hangs beyond its timeout, probably in an application's function or an extension;"
                 + " the database resumes after the statement returns, or after the process is restarted";
         if (!leads && !isSuspended()) {

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * checksums and the leader's term carry over from one opening to the next. Thread-safe.
  */
 final class OnDemandDatabase {
+    private static final long HUNG_READER_WAL_BYTES_MAX = 16 << 20;
+
     /** The size up to which a database is verified before its first use after a start. */
     private static final long VERIFIED_AT_OPEN_BYTES = 32 << 20;
 
@@ -300,7 +302,9 @@ final class OnDemandDatabase {
             health.accept(e);
         }
         if (hasHungWriter()) {
-            health.reportHungWriter(!wasHung, leads);
+            health.reportHungStatement(!wasHung, leads);
+        } else if (isPinnedByHungReader()) {
+            health.reportHungStatement(false, leads);
         }
     }
 
@@ -312,6 +316,12 @@ final class OnDemandDatabase {
         if (now != null) {
             now.replica().setHungReader(health.hasHungReader());
         }
+    }
+
+    /** Returns whether a hung query retains so much WAL that the member should give this replica up. */
+    boolean isPinnedByHungReader() {
+        OpenDatabase now = open;
+        return now != null && health.hasHungReader() && now.replica().retainedWalBytes() > HUNG_READER_WAL_BYTES_MAX;
     }
 
     boolean hasHungWriter() {

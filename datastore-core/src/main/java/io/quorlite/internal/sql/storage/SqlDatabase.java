@@ -389,7 +389,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
 
     /** Returns whether applying is paused, by a full disk, an error or a hung statement. Only a leader with a hung statement still serves reads. */
     public boolean isPaused() {
-        return health.isOutOfSpace() || health.isSuspended() || file.hasHungWriter();
+        return health.isOutOfSpace() || health.isSuspended() || file.hasHungWriter() || file.isPinnedByHungReader();
     }
 
     /** Returns whether a query has ignored its cancellation. The database still serves other clients. */
@@ -405,7 +405,9 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
 
     /** Returns whether a hung statement keeps this database's file from being reopened. */
     public boolean isBlockedByStatement() {
-        return file.hasHungWriter() || !released().isDone();
+        return file.hasHungWriter()
+                || file.isPinnedByHungReader()
+                || !released().isDone();
     }
 
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */

@@ -155,6 +155,36 @@ class HungWriterTest {
     }
 
     @Test
+    void leaderGivesUpReplicaWhoseWalAHungReadRetains() throws Exception {
+        try (LoopbackCluster cluster = start(Duration.ofSeconds(10))) {
+            int first = cluster.leader();
+            Datastore hung = cluster.member(first);
+            FutureTask<Long> read = hang(hung, () -> execute(hung, "SELECT hang() FROM sqlite_schema"));
+            try {
+                Statement query = Objects.requireNonNull(running.get());
+                for (int i = 0; i < 10; i++) {
+                    execute(hung, "INSERT INTO t VALUES (zeroblob(4000000))");
+                }
+                query.cancel();
+                await("another leader", () -> cluster.leader() != first);
+                execute(cluster.member(cluster.leader()), "INSERT INTO t VALUES (1)");
+                SqlRebuild rebuild = DatastoreAccess.node(hung).sql().rebuild();
+                await("a snapshot", () -> {
+                    rebuild.tick();
+                    return rebuild.done() > 0;
+                });
+
+                assertThat(TestSqlClient.awaitValues(hung, "app", "SELECT count(*) || '' FROM t"))
+                        .containsExactly("11");
+            } finally {
+                released.countDown();
+            }
+            await("the end of the read", read::isDone);
+            await("the closing of the old file", () -> !isAnyThreadIn("closeAfterReturn"));
+        }
+    }
+
+    @Test
     void deposedLeaderDoesNotBlockItsTimerOnHungWriter() throws Exception {
         try (LoopbackCluster cluster = start(Duration.ofMinutes(10))) {
             int first = cluster.leader();
