@@ -67,7 +67,9 @@ class EtcdCommandTest {
 
             assertThat(notified.get(EtcdProcess.LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isEqualTo("READY=1");
-            assertThat(folder.resolve("copy.log")).content().containsOnlyOnce("ignoring --unsafe-no-fsync");
+            assertThat(Files.readAllLines(folder.resolve("copy.log")))
+                    .filteredOn(line -> line.contains("ignoring --unsafe-no-fsync"))
+                    .hasSize(1);
             assertThat(member.directory.resolve("member/snap/db"))
                     .as("the file that k0s checks")
                     .exists();
