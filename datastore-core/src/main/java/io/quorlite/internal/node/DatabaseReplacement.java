@@ -130,6 +130,7 @@ record DatabaseReplacement(
         try {
             files.run();
             sql.replaced();
+            preRestoreData.retryAfter(sql.released());
         } finally {
             metrics.installing(false);
         }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -47,6 +48,7 @@ public final class PreRestoreData {
     // failed.
     private final Map<Long, String> losses = new ConcurrentHashMap<>();
     private final Map<Long, String> failures = new ConcurrentHashMap<>();
+    private volatile CompletableFuture<?> hungStatements = CompletableFuture.allOf();
 
     /** The progress of the backup that undoes a restore. */
     public enum State {
@@ -86,6 +88,14 @@ public final class PreRestoreData {
             log.info("the member is closing; the pre-restore data will be converted to a backup after the next start");
         } catch (IOException e) {
             log.warn("cannot list the pre-restore database files next to {}", database, e);
+        }
+    }
+
+    /** Repeats the conversion after {@code released} completes, because a hung SQL statement locks an old file until then. */
+    public void retryAfter(CompletableFuture<?> released) {
+        if (!released.isDone()) {
+            hungStatements = released;
+            var unused = released.thenRun(this::convertInBackground);
         }
     }
 
@@ -145,10 +155,11 @@ public final class PreRestoreData {
                 ReplacedDatabases.delete(replaced);
             }
         } catch (IOException | RuntimeException e) {
-            failures.put(
-                    revision,
-                    e.getMessage() + ". The old files are kept as " + replaced + "*, and the next start retries");
-            log.warn("cannot convert {} to a backup; the file is kept, and the next start retries", replaced, e);
+            String retry = hungStatements.isDone()
+                    ? "the next start retries"
+                    : "the member retries after its hung SQL statement returns, or at the next start";
+            failures.put(revision, e.getMessage() + ". The old files are kept as " + replaced + "*, and " + retry);
+            log.warn("cannot convert {} to a backup; the file is kept, and {}", replaced, retry, e);
         }
     }
 

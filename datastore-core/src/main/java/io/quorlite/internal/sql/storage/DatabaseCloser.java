@@ -1,7 +1,6 @@
 package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.sql.session.OpenSessions;
-import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.LargeStack;
@@ -9,7 +8,6 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
@@ -30,6 +28,7 @@ final class DatabaseCloser {
     private final OpenSessions sessions;
     private final DatabaseHealth health;
     private volatile CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
+    private volatile boolean graceUsed;
 
     DatabaseCloser(OnDemandDatabase file, ApplyQueue queue, OpenSessions sessions, DatabaseHealth health) {
         this.file = file;
@@ -43,12 +42,21 @@ final class DatabaseCloser {
         return released;
     }
 
-    /** Stops the log and the clients, and then passes an open file to {@code closeFile}, unless a statement hangs. */
-    void close(Consumer<WritableReplica> closeFile) {
+    /** Shortens the grace period, because a hung statement of another database has used it up. */
+    void skipGrace() {
+        graceUsed = true;
+    }
+
+    /**
+     * Stops the log and the clients, and then closes an open file, unless a statement hangs.
+     *
+     * @param mayWrite false after a disk error, or if the file is about to be deleted
+     */
+    void close(boolean mayWrite) {
         if (!released.isDone()) {
             return;
         }
-        long graceNanos = file.hasHungWriter() || health.hasHungReader() ? POLL_NANOS : GRACE_NANOS;
+        long graceNanos = graceUsed || file.hasHungWriter() || health.hasHungReader() ? POLL_NANOS : GRACE_NANOS;
         queue.stop();
         file.abortApplying(graceNanos);
         queue.close();
@@ -63,11 +71,13 @@ final class DatabaseCloser {
         file.awaitPersisted();
         if (returned) {
             ended.readers().close();
-            LargeStack.run(() -> closeFile.accept(ended.replica()));
+            LargeStack.run(mayWrite ? ended.replica()::close : ended.replica()::abandon);
             return;
         }
         try {
-            ended.replica().persist(); // after an online restore, no log could replay these commits
+            if (mayWrite) {
+                ended.replica().persist(); // after an online restore, no log could replay these commits
+            }
         } catch (IOException e) {
             health.accept(e);
         }

@@ -16,7 +16,6 @@ import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.statement.WriterDeadline;
 import io.quorlite.internal.sql.write.CommitGroupLog;
-import io.quorlite.internal.sql.write.WritableReplica;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
@@ -551,7 +550,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
 
     /** Closes the database after a disk error, without writing to its file again. */
     void abandon() {
-        end(WritableReplica::abandon);
+        end(/* mayWrite= */ false);
         applier.discardAll();
     }
 
@@ -567,12 +566,12 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * newly arriving commit groups are still buffered, for that new instance.
      */
     void closeForReplacement() {
-        end(WritableReplica::close);
+        end(/* mayWrite= */ true);
     }
 
-    private void end(Consumer<WritableReplica> closeFile) {
+    private void end(boolean mayWrite) {
         try {
-            closer.close(closeFile);
+            closer.close(mayWrite);
         } finally {
             changes.close();
         }
@@ -581,5 +580,10 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     /** Returns a future that is incomplete while a hung statement keeps the file of this closed database open. */
     CompletableFuture<Boolean> released() {
         return closer.released();
+    }
+
+    /** Makes the closing of this database wait only briefly for its statements. */
+    void skipGrace() {
+        closer.skipGrace();
     }
 }

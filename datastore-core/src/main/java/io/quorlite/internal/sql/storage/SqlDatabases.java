@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -235,10 +236,11 @@ public final class SqlDatabases implements AutoCloseable {
      * applied log index.
      */
     public synchronized void replace(Map<Long, Path> copies) throws IOException {
+        boolean graceUsed = false;
         for (Map.Entry<Long, Path> copy : copies.entrySet()) {
             SqlDatabase replaced = databases.remove(copy.getKey());
             if (replaced != null) {
-                replaced.close();
+                graceUsed = closeInSeries(replaced, graceUsed, SqlDatabase::close);
             }
             dropped.await(copy.getKey());
             directory.create();
@@ -528,10 +530,20 @@ public final class SqlDatabases implements AutoCloseable {
         return released;
     }
 
+    /** Closes one of several databases, which share one grace period for their statements. Returns whether that period is used up. */
+    private static boolean closeInSeries(SqlDatabase database, boolean graceUsed, Consumer<SqlDatabase> close) {
+        if (graceUsed) {
+            database.skipGrace();
+        }
+        close.accept(database);
+        return graceUsed || !database.released().isDone();
+    }
+
     @Override
     public void close() {
-        databases.values().forEach(stopped ? SqlDatabase::abandon : SqlDatabase::close);
+        boolean graceUsed = false;
         for (SqlDatabase database : databases.values()) { // an online restore also closes, and keeps the old files
+            graceUsed = closeInSeries(database, graceUsed, stopped ? SqlDatabase::abandon : SqlDatabase::close);
             released = CompletableFuture.allOf(released, database.released());
         }
         databases.clear();

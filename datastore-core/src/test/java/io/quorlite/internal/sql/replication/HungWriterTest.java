@@ -9,6 +9,7 @@ import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.internal.backup.online.PreRestoreData;
 import io.quorlite.internal.node.SqlParts;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -19,6 +20,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -332,10 +334,67 @@ class HungWriterTest {
     }
 
     @Test
-    void memberClosesBeforeHungWriterTimesOut() throws Exception {
+    void restoreReplacesDatabaseAndSavesUndoFileAfterHungWriterReturns() throws Exception {
+        try (Datastore store = open(Duration.ofSeconds(1))) {
+            Path backup = folder.resolve("backup.db");
+            execute(store, "CREATE TABLE early(a)");
+            store.backup(backup);
+            FutureTask<Long> write = hang(store);
+            long revision;
+            try {
+                await("a paused database", () -> isReported(store));
+                revision = store.restoreCluster(backup, true, bytes -> {});
+                assertThat(value(store, "INSERT INTO early VALUES (10) RETURNING a"))
+                        .isEqualTo(10);
+                await(
+                        "a postponed undo file",
+                        () -> store.preRestoreData().outcome(revision).state() == PreRestoreData.State.FAILED);
+                assertThat(store.preRestoreData().outcome(revision).problem()).contains("hung SQL statement");
+            } finally {
+                released.countDown();
+            }
+            assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+            await(
+                    "the undo file",
+                    () -> store.preRestoreData().outcome(revision).state() == PreRestoreData.State.SAVED);
+            Path undo = folder.resolve("data")
+                    .resolve(store.preRestoreData().outcome(revision).file());
+            store.restoreCluster(undo, true, bytes -> {});
+            assertThat(value(store, "SELECT count(*) FROM t")).isZero();
+        }
+    }
+
+    @Test
+    void droppedDatabaseCanBeRecreatedWhileItsWriterHangs() throws Exception {
+        try (Datastore store = open(Duration.ofSeconds(1))) {
+            FutureTask<Long> write = hang(store);
+            try {
+                await("a paused database", () -> isReported(store));
+                store.databases().drop("app").join();
+                execute(store, "CREATE TABLE t(a)", "INSERT INTO t VALUES (10), (20)");
+            } finally {
+                released.countDown();
+            }
+            assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+        }
+        assertThat(rowsAfterReopening()).isEqualTo(2);
+    }
+
+    @Test
+    void memberClosesBeforeHungWritersTimeOut() throws Exception {
         try (Datastore store = open(Duration.ofMinutes(10))) {
             FutureTask<Long> write = hang(store);
             try {
+                for (String name : List.of("b", "c", "d")) {
+                    int calls = passes.get();
+                    var unused = inBackground(() -> {
+                        try (Connection other =
+                                store.databases().dataSource(name).getConnection()) {
+                            return other.createStatement().execute("CREATE TABLE t AS SELECT hang()");
+                        }
+                    });
+                    await("the call in " + name, () -> passes.get() < calls);
+                }
                 assertClosesButStaysLocked(store);
             } finally {
                 released.countDown();

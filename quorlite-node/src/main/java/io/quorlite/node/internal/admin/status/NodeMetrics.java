@@ -168,7 +168,7 @@ public final class NodeMetrics {
         databases.forEach(one -> needsSnapshot.add(one.needsCopy(), "database", one.name()));
         MetricsText.Metric needsSpace = text.gauge(
                 "quorlite_sql_database_needs_room",
-                "Whether this node has suspended the SQL database because of a full disk or an error.");
+                "Whether this node has suspended the SQL database because of a full disk or an error, or a statement hangs in it.");
         databases.forEach(one -> needsSpace.add(one.lacksRoom(), "database", one.name()));
     }
 
