@@ -157,6 +157,7 @@ class CommandCodecTest {
     @Test
     void readsAndWritesTheGoldenFiles() throws IOException {
         for (Map.Entry<String, List<Proposal>> golden : goldenBatches().entrySet()) {
+
             byte[] file = resource("/golden/v1/" + golden.getKey() + ".bin");
             assertThat(CommandCodec.decode(file)).as(golden.getKey()).isEqualTo(golden.getValue());
             assertThat(encode(golden.getValue())).as(golden.getKey()).isEqualTo(file);
@@ -220,6 +221,18 @@ class CommandCodecTest {
                                 7, 300, -7, 1, VALUE, new PageChunk.Commit(true, false, -2, 0x123456789abcL, 70_000))),
                         proposal(new PageChunk(
                                 7, 301, 8, 0, Bytes.EMPTY, new PageChunk.Commit(false, true, 0x123456789abcL, 5, 3)))));
+        batches.put(
+                "sql-receipts",
+                List.of(proposal(new PageChunk(
+                        7,
+                        301,
+                        8,
+                        0,
+                        VALUE,
+                        new PageChunk.Commit(false, false, 4, 5, 3),
+                        List.of(
+                                new CommitReceipt(-9, true, 300, -2),
+                                new CommitReceipt(1, false, 0, Long.MAX_VALUE))))));
         batches.put("sql-round", List.of(proposal(goldenCommitGroup())));
         batches.put("txn", List.of(proposal(new Command.Write(goldenTxn()))));
         Command put = new Command.Write(Txn.of(Op.Put.of(KEY, VALUE)));
