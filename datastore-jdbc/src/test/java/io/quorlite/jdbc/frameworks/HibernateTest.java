@@ -138,6 +138,17 @@ public class HibernateTest extends FrameworkTest {
     }
 
     @Test
+    void rejectsCommunityDialectThatWasChosenWithoutMetadata(@TempDir Path temp) {
+        Configuration configuration = new Configuration()
+                .addAnnotatedClass(Ticket.class)
+                .setProperty("hibernate.dialect", SQLiteDialect.class.getName())
+                .setProperty("hibernate.boot.allow_jdbc_metadata_access", "false");
+        configuration.getProperties().put("hibernate.connection.datasource", new QuorliteDataSource(database(temp)));
+
+        assertThatThrownBy(configuration::buildSessionFactory).hasStackTraceContaining("remove hibernate.dialect");
+    }
+
+    @Test
     void updatesSchemaAndPersistsEntities(@TempDir Path temp) {
         DataSource database = new QuorliteDataSource(database(temp));
         try (SessionFactory first = factory(database, Person.class, "update")) {
