@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -31,6 +32,7 @@ import org.springframework.util.ClassUtils;
  */
 record ExistingData(ConfigurableListableBeanFactory beans) implements InstantiationAwareBeanPostProcessor {
     private static final Logger LOG = Loggers.getLogger(ExistingData.class);
+    private static final String BEAN = "dataSource";
 
     /** The condition that the application configures no data source of Spring Boot's. */
     static final class NoUrl implements Condition {
@@ -59,11 +61,25 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
         return method == null ? "" : method.getDeclaringClassName();
     }
 
+    /** Creates the guard, and lets beans inject a kept data source as a {@link QuorliteDataSource}, although Spring Boot declares the class of a pool. */
+    static ExistingData register(ConfigurableListableBeanFactory beans) {
+        // Spring ignores a result of another class. A bean that Spring finds by its type must not be offered twice.
+        ObjectFactory<Object> kept =
+                () -> isDeclaredByBoot(beans) && beans.getBeanNamesForType(QuorliteDataSource.class).length == 0
+                        ? beans.getBean(BEAN)
+                        : new Object();
+        beans.registerResolvableDependency(QuorliteDataSource.class, kept);
+        return new ExistingData(beans);
+    }
+
+    private static boolean isDeclaredByBoot(ConfigurableListableBeanFactory beans) {
+        return beans.containsBeanDefinition(BEAN)
+                && declarer(beans.getBeanDefinition(BEAN)).startsWith("org.springframework.boot.");
+    }
+
     @Override
     public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
-        if (!name.equals("dataSource")
-                || !beans.containsBeanDefinition(name)
-                || !declarer(beans.getBeanDefinition(name)).startsWith("org.springframework.boot.")) {
+        if (!name.equals(BEAN) || !isDeclaredByBoot(beans)) {
             return null;
         }
         QuorliteNode node = beans.getBean(QuorliteNode.class);

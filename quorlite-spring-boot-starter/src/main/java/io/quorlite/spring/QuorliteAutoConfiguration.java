@@ -108,7 +108,7 @@ public final class QuorliteAutoConfiguration {
 
     @Bean
     static ExistingData quorliteExistingData(ConfigurableListableBeanFactory beans) {
-        return new ExistingData(beans);
+        return ExistingData.register(beans);
     }
 
     @Bean

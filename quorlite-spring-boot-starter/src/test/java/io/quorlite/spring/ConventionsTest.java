@@ -10,6 +10,7 @@ import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -21,10 +22,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +50,14 @@ class ConventionsTest {
     Path folder;
 
     @ImportAutoConfiguration({QuorliteAutoConfiguration.class, DataSourceAutoConfiguration.class})
-    static class Application {}
+    static class Application {
+        /** The bean that was injected by its class before any other bean had needed a data source. */
+        final @Nullable QuorliteDataSource injected;
+
+        Application(Optional<QuorliteDataSource> source) {
+            injected = source.orElse(null);
+        }
+    }
 
     private static AnnotationConfigApplicationContext start(List<String> common, String... properties) {
         Map<String, Object> all = new HashMap<>(Map.of("spring.datasource.type", "org.sqlite.SQLiteDataSource"));
@@ -115,6 +125,7 @@ class ConventionsTest {
         List<String> production = production();
         try (var app = start(production, URL)) {
             assertThat(app.getBean(DataSource.class)).isNotInstanceOf(QuorliteDataSource.class);
+            assertThat(app.getBean(Application.class).injected).isNull();
             Databases databases = app.getBean(QuorliteNode.class).store().databases();
             createTable(databases.dataSource("app"));
             createTable(databases.dataSource("earlier"));
@@ -123,7 +134,10 @@ class ConventionsTest {
             assertThat(app.getBean(DataSource.class)).isNotInstanceOf(QuorliteDataSource.class);
         }
         try (var app = start(production, URL, "database=earlier")) {
-            assertThat(app.getBean(DataSource.class)).isInstanceOf(QuorliteDataSource.class);
+            assertThat(app.getBean(DataSource.class))
+                    .isSameAs(app.getBean(Application.class).injected)
+                    .isSameAs(app.getBean(QuorliteDataSource.class))
+                    .isSameAs(app.getBeanFactory().createBean(Application.class).injected);
             assertThatThrownBy(() -> start(production)).hasMessageContaining("quorlite.directory");
             assertThatThrownBy(() -> start(production, "directory=" + folder.resolve("other")))
                     .hasMessageContaining("quorlite.settings.listen");
