@@ -19,8 +19,7 @@ public enum Feature {
     RAISED_REVISIONS(0, 4),
     /** Arbiters, and a preferred failure domain for the leader. */
     LEADER_PLACEMENT(0, 4),
-    /** The leader executes every kind of membership request that a follower forwards. */
-    FORWARDED_MEMBERSHIP_REQUESTS(0, 4),
+
     PREFIX_QUOTAS(0, 4),
     ACTIVITY_REPORTS(0, 4),
     /** The first commit group of a restored SQL database without a checksum carries only the changed pages. */

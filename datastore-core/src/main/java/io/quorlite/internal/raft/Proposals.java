@@ -31,13 +31,11 @@ import org.jspecify.annotations.Nullable;
  * number and size of in-flight proposals. Thread-safe.
  *
  * <p>A forwarded proposal is encoded as {@code term (8) entry}. The leader accepts it only in that term, and responds
- * if it has rejected the entry or the outcome is unknown. The follower sees a success in its own log, so the leader
- * confirms a success only to a follower of release 0.3, which waits for that.
+ * if it has rejected the entry or the outcome is unknown. The follower sees a success in its own log.
  */
 final class Proposals {
-    /** Receives the outcome of one proposal. Called on any thread; must not block. */
+    /** Receives the failure of one proposal. Called on any thread; must not block. */
     private interface Completion {
-        void applied();
 
         void refused(ReplicationException reason);
 
@@ -190,10 +188,10 @@ final class Proposals {
                 return;
             }
             PeerResponse response = PeerResponse.decode(ByteBufUtil.getBytes(payload));
-            switch (response.outcome()) {
-                case DONE -> {} // from a leader of release 0.3; the proposer sees success when it applies the entry
-                case REFUSED -> listener.refused(response.reason());
-                case UNKNOWN -> listener.unknown(response.reason());
+            if (response.outcome() == Outcome.REFUSED) {
+                listener.refused(response.reason());
+            } else {
+                listener.unknown(response.reason());
             }
         }
 
@@ -218,9 +216,6 @@ final class Proposals {
         }
 
         @Override
-        public void applied() {} // the proposer sees success when it applies the entry
-
-        @Override
         public void refused(ReplicationException reason) {
             listener.refused(reason);
         }
@@ -236,11 +231,6 @@ final class Proposals {
 
         RemoteCompletion(PeerReply reply) {
             this.reply = reply;
-        }
-
-        @Override
-        public void applied() {
-            reply.confirm(PeerResponse.done(new byte[0]));
         }
 
         @Override
@@ -268,8 +258,7 @@ final class Proposals {
         public void run(Status status) {
             release(length);
             if (status.isOk()) {
-                completion.applied();
-                return;
+                return; // the proposer sees success when it applies the entry
             }
             ReplicationException rejection = ProposalRejection.of(status);
             if (rejection != null) {

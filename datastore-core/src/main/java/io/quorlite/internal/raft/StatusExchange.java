@@ -39,7 +39,7 @@ final class StatusExchange {
         });
     }
 
-    /** Fetches a member's status, which is empty if the member publishes none or runs release 0.3. */
+    /** Fetches a member's status, which is empty if the member publishes none. */
     static CompletableFuture<byte[]> fetch(PeerTransport transport, long memberId, String topic) {
         return transport
                 .call(memberId, PeerKinds.STATUS, topic.getBytes(StandardCharsets.UTF_8), TIMEOUT)

@@ -3,14 +3,10 @@ package io.quorlite.internal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.quorlite.internal.raft.state.PeerResponse;
-import io.quorlite.internal.raft.transport.PeerKinds;
 import io.quorlite.internal.support.EventLoops;
 import io.quorlite.testing.RealTime;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,22 +46,6 @@ class ProposalsTest {
                     .propose(trio.raft(follower), "forwarded " + i)
                     .get(60, TimeUnit.SECONDS);
         }
-    }
-
-    /** Release 0.3 sends the proposal as an ordinary request. */
-    @Test
-    void leaderConfirmsSuccessToFollowerThatWaitsForIt() throws Exception {
-        int leader = trio.leader();
-        byte[] request = ByteBuffer.allocate(Long.BYTES + 1)
-                .putLong(trio.raft(leader).status().term())
-                .put((byte) 'x')
-                .array();
-
-        byte[] response = Objects.requireNonNull(trio.raft(trio.follower()).transport())
-                .call(leader, PeerKinds.PROPOSE, request, LONG)
-                .get();
-
-        assertThat(PeerResponse.decode(response).outcome()).isEqualTo(PeerResponse.Outcome.DONE);
     }
 
     @Test

@@ -17,8 +17,7 @@ final class ChunkWindow {
 
     /**
      * If a chunk of the maximum size takes longer than this, chunks are requested one at a time. All chunks in flight
-     * therefore arrive well within a request's timeout, which a sender of release 0.3 does not extend while responses
-     * are arriving.
+     * therefore arrive well within a request's timeout.
      */
     private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 

@@ -4,7 +4,6 @@ import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerTransport;
-import io.quorlite.internal.raft.transport.PeerUnavailableException;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
@@ -38,15 +37,13 @@ public final class SnapshotDownload {
     /**
      * A completely downloaded snapshot.
      *
-     * @param appliedIndex the highest log index that the snapshot is known to contain
-     * @param exact whether the sender reported that index; otherwise the snapshot may contain later entries
-     * @param members the sender's encoded {@link MemberRegistry}; empty if the sender did not report it
+     * @param appliedIndex the index of the snapshot's last log entry
+     * @param members the sender's encoded {@link MemberRegistry}
      * @param source the sender's member ID
      * @param senderVerified whether the sender has verified the snapshot's content
      */
     @SuppressWarnings("ArrayRecordComponent") // equals() is never called
-    public record Received(
-            Path file, long appliedIndex, boolean exact, byte[] members, long source, boolean senderVerified) {}
+    public record Received(Path file, long appliedIndex, byte[] members, long source, boolean senderVerified) {}
 
     /** The open staging file, and the snapshot that is being written to it. */
     private record Target(long snapshotId, FileChannel channel, BackgroundSync sync) {}
@@ -94,8 +91,7 @@ public final class SnapshotDownload {
     private final ChunkWindow window = new ChunkWindow();
     private final Queue<Chunk> inFlight = new ArrayDeque<>();
     private long arrivedNanos = System.nanoTime(); // when the last chunk arrived
-    private boolean live;
-    private boolean hashesSupported = true;
+    private final boolean live;
 
     /**
      * Prepares a snapshot download, which {@link #start} begins.
@@ -187,9 +183,8 @@ public final class SnapshotDownload {
                     MemberIds.text(source),
                     opened.length(),
                     Math.max(0, opened.length() - receivedBytes));
-            boolean exact = opened.appliedIndex() >= minIndex;
-            return new Received(
-                    staged.file(), exact ? opened.appliedIndex() : minIndex, exact, opened.members(), source, !live);
+
+            return new Received(staged.file(), opened.appliedIndex(), opened.members(), source, !live);
         }
     }
 
@@ -272,12 +267,11 @@ public final class SnapshotDownload {
     }
 
     /**
-     * Returns the blocks of the local file that already match this snapshot. The set is empty if the sender cannot
-     * provide hashes.
+     * Returns the blocks of the local file that already match this snapshot. The set is empty if the sender has deleted the snapshot.
      */
     private BitSet compare(FileChannel channel, long snapshotId, long offset, long end)
             throws AbortedException, IOException, InterruptedException {
-        while (hashesSupported) {
+        while (true) {
             PeerResponse response = request(
                     SnapshotMessages.HASHES, SnapshotMessages.rangeRequest(snapshotId, offset, (int) (end - offset)));
             if (response != null && response.outcome() == PeerResponse.Outcome.DONE) {
@@ -285,13 +279,10 @@ public final class SnapshotDownload {
                 return SnapshotStagingFile.matchingBlocks(channel, offset, end, response.value());
             }
             if (response != null) {
-                break; // the snapshot is gone, which the next read will report
+                return new BitSet(); // the snapshot is gone, which the next read will report
             }
-            if (hashesSupported) {
-                pause(PAUSE_MILLIS);
-            }
+            pause(PAUSE_MILLIS);
         }
-        return new BitSet();
     }
 
     private CompletableFuture<byte[]> requestChunk(long snapshotId, long offset, int length) throws AbortedException {
@@ -353,14 +344,7 @@ public final class SnapshotDownload {
             }
             return PeerResponse.decode(reply.join());
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof PeerUnavailableException unavailable
-                    && unavailable.reason() == PeerUnavailableException.Reason.UNHANDLED) {
-                if (kind == SnapshotMessages.HASHES) {
-                    hashesSupported = false; // the sender runs release 0.1
-                } else if (kind == SnapshotMessages.LIVE) {
-                    live = false; // the sender runs release 0.3 or older
-                }
-            }
+
             LOG.debug("no response to a snapshot request of kind {}", kind, e);
             return null;
         }

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * HASHES  snapshot ID (8) offset (8) length (4)   -> the {@link BlockHashes} of that range
  * </pre>
  *
- * Responses are wrapped in a {@link PeerResponse}. Release 0.1 neither sends nor reads the applied index and the members,
- * and does not support HASHES. Releases up to 0.3 do not support LIVE.
+ * Responses are wrapped in a {@link PeerResponse}.
  */
 public final class SnapshotMessages {
     public static final int OPEN = PeerKinds.SNAPSHOT_FIRST;
@@ -36,21 +35,20 @@ public final class SnapshotMessages {
     static final int HASHED_BYTES_MAX = 16 << 20;
 
     private static final int CRC_BYTES = 4;
-    private static final int OPENED_BYTES = 20; // the size of an OPEN response in release 0.1
+    private static final int OPENED_BYTES = 28; // an OPEN response without the members
 
     private SnapshotMessages() {}
 
     /**
      * The sender's response to a request to open a snapshot, which describes a snapshot that is ready to be downloaded.
      *
-     * @param appliedIndex the last log entry in the snapshot; 0 if the sender does not report it
-     * @param members the encoded {@link MemberRegistry} as of that entry or later; empty if the sender does not report
-     *     it
+     * @param appliedIndex the last log entry in the snapshot
+     * @param members the encoded {@link MemberRegistry} as of that entry or later
      */
     @SuppressWarnings("ArrayRecordComponent") // equals() is never called
     record Opened(long snapshotId, long length, int crc, long appliedIndex, byte[] members) {
         byte[] encode() {
-            return ByteBuffer.allocate(OPENED_BYTES + Long.BYTES + members.length)
+            return ByteBuffer.allocate(OPENED_BYTES + members.length)
                     .putLong(snapshotId)
                     .putLong(length)
                     .putInt(crc)
@@ -64,7 +62,7 @@ public final class SnapshotMessages {
             long snapshotId = in.getLong();
             long length = in.getLong();
             int crc = in.getInt();
-            long appliedIndex = in.hasRemaining() ? in.getLong() : 0;
+            long appliedIndex = in.getLong();
             byte[] members = new byte[in.remaining()];
             in.get(members);
             return new Opened(snapshotId, length, crc, appliedIndex, members);

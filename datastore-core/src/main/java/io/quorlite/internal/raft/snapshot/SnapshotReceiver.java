@@ -225,7 +225,7 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
             download = null;
             ready = received;
             readyVerified = false;
-            if (received == null || (waiting != null && waiting.localDatabaseSuffices() && received.exact())) {
+            if (received == null || (waiting != null && waiting.localDatabaseSuffices())) {
                 // Make the leader resend its InstallSnapshot request, which may be stale: the leader may have compacted
                 // its log past the downloaded snapshot meanwhile.
                 toRetry = waiting;

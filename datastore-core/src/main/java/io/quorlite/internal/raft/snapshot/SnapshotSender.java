@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  *
  * <p>A snapshot is normally a {@link LiveSnapshot}, which the receiver verifies. If its transfer takes so long that the
  * database's WAL grows large, a copy with the same bytes replaces it. A member requests a verified copy instead if it
- * runs release 0.3, or has rejected a live snapshot. Verifying the copy is how a corrupt sender detects its corruption.
+ * has rejected a live snapshot. Verifying the copy is how a corrupt sender detects its corruption.
  *
  * <p>All state is confined to the single thread {@code owner}. Snapshots are created on {@code maker}.
  */

@@ -120,7 +120,7 @@ public final class SnapshotStore implements SnapshotStorage {
             SnapshotUri offered = SnapshotUri.parse(uri);
             SnapshotMeta meta = SnapshotMeta.parseFrom(offered.record());
             Received copy = downloads.received(meta.getLastIncludedIndex());
-            if (copy != null && copy.members().length > 0) {
+            if (copy != null) {
                 // merge the sender's member list, because the log entries that changed it up to the snapshot's index
                 // will not be replayed
                 registry.merge(copy.members());

@@ -27,10 +27,8 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         /**
          * Creates the connection for a member whose handshake message is valid. The handshake then adds the connection
          * to the Netty pipeline.
-         *
-         * @param extended whether the member sent the status {@link Hello#EXTENDED}
          */
-        PeerConnection create(ChannelHandlerContext ctx, long fromMemberId, boolean extended);
+        PeerConnection create(ChannelHandlerContext ctx, long fromMemberId);
 
         void established(PeerConnection connection);
 
@@ -103,18 +101,15 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
             // Check the certificate before reading any data after the handshake message.
             problem = tls.refusal(PeerTls.certificate(ctx.pipeline()), hello.fromMemberId());
         }
-        boolean extended = hello.status() == Hello.EXTENDED;
         if (problem == null) {
-            status = extended ? Hello.EXTENDED : Hello.WELCOME;
+            status = Hello.EXTENDED;
         }
         ByteBuf reply = ctx.alloc().ioBuffer();
         new Hello(Hello.VERSION, status, config.clusterId(), config.memberId(), hello.fromMemberId()).write(reply);
-        if (problem == null && extended) {
+        if (problem == null) {
             welcomed = hello.fromMemberId();
             ctx.writeAndFlush(Hello.writeBlock(reply, admission.incarnations()));
-        } else if (problem == null) {
-            ctx.writeAndFlush(reply); // send the handshake reply before any frame can be written
-            establish(ctx, hello.fromMemberId(), false);
+
         } else {
             finished = true;
             byte[] text = problem.getBytes(StandardCharsets.UTF_8);
@@ -136,15 +131,15 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         }
         String conflict = admission.conflict(welcomed, incarnations, false);
         if (conflict == null) {
-            establish(ctx, welcomed, true);
+            establish(ctx);
         } else {
             refuse(ctx, "rejected the handshake of member " + MemberIds.text(welcomed) + ": " + conflict);
         }
     }
 
-    private void establish(ChannelHandlerContext ctx, long memberId, boolean extended) {
+    private void establish(ChannelHandlerContext ctx) {
         finished = true;
-        PeerConnection connection = owner.create(ctx, memberId, extended);
+        PeerConnection connection = owner.create(ctx, welcomed);
         ctx.pipeline().replace(this, "connection", connection);
         owner.established(connection);
     }
@@ -164,7 +159,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         if (hello.fromMemberId() == config.memberId() || hello.fromMemberId() == 0) {
             return "member " + MemberIds.text(hello.fromMemberId()) + " cannot connect to itself";
         }
-        return null;
+        return hello.status() == Hello.EXTENDED ? null : Hello.tooOld(hello.fromMemberId());
     }
 
     private void refuse(ChannelHandlerContext ctx, @Nullable String reason) {

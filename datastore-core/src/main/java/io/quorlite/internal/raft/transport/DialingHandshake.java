@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The client side of the peer handshake. Sends this member's {@link Hello} message, validates the response, and
@@ -20,20 +20,19 @@ final class DialingHandshake extends ByteToMessageDecoder {
     private final PeerTransportConfig config;
     private final long toMemberId;
     private final Admission admission;
-    private final Function<Boolean, PeerConnection> connection;
+    private final Supplier<PeerConnection> connection;
     private final CompletableFuture<PeerConnection> outcome;
 
     /**
      * Creates the handshake for a connection to the member {@code toMemberId}.
      *
-     * @param connection creates the connection, given whether the peer sent the status {@link Hello#EXTENDED}
      * @param outcome completed on the event loop with the established connection or the failure
      */
     DialingHandshake(
             PeerTransportConfig config,
             long toMemberId,
             Admission admission,
-            Function<Boolean, PeerConnection> connection,
+            Supplier<PeerConnection> connection,
             CompletableFuture<PeerConnection> outcome) {
         this.config = config;
         this.toMemberId = toMemberId;
@@ -74,10 +73,13 @@ final class DialingHandshake extends ByteToMessageDecoder {
             fail(ctx, new HandshakeException("the peer's certificate was rejected: " + problem));
             return;
         }
-        byte[] block = hello.status() == Hello.WELCOME ? new byte[0] : Hello.readBlock(in);
-        if (block == null) {
+        byte[] block = Hello.readBlock(in);
+        if (hello.status() == Hello.BASIC) {
+            in.skipBytes(in.readableBytes());
+            fail(ctx, new HandshakeException(Hello.tooOld(toMemberId)));
+        } else if (block == null) {
             in.readerIndex(start);
-        } else if (hello.status() != Hello.WELCOME && hello.status() != Hello.EXTENDED) {
+        } else if (hello.status() != Hello.EXTENDED) {
             String reason =
                     new String(block, 0, Math.min(block.length, Hello.REASON_BYTES_MAX), StandardCharsets.UTF_8);
             in.skipBytes(in.readableBytes());
@@ -95,22 +97,20 @@ final class DialingHandshake extends ByteToMessageDecoder {
                     new HandshakeException("unexpected member ID in the handshake: the peer is member "
                             + MemberIds.text(hello.fromMemberId())));
         } else if (!outcome.isDone()) {
-            establish(ctx, hello.status() == Hello.EXTENDED, block);
+            establish(ctx, block);
         }
     }
 
-    private void establish(ChannelHandlerContext ctx, boolean extended, byte[] incarnations) {
-        if (extended) {
-            // Send this member's incarnation IDs even if they conflict with the peer's, so that the peer finds and
-            // reports the same conflict.
-            ctx.writeAndFlush(Hello.writeBlock(ctx.alloc().ioBuffer(), admission.incarnations()));
-            String conflict = admission.conflict(toMemberId, incarnations, true);
-            if (conflict != null) {
-                fail(ctx, new HandshakeException(conflict));
-                return;
-            }
+    private void establish(ChannelHandlerContext ctx, byte[] incarnations) {
+        // Send this member's incarnation IDs even if they conflict with the peer's, so that the peer finds and
+        // reports the same conflict.
+        ctx.writeAndFlush(Hello.writeBlock(ctx.alloc().ioBuffer(), admission.incarnations()));
+        String conflict = admission.conflict(toMemberId, incarnations, true);
+        if (conflict != null) {
+            fail(ctx, new HandshakeException(conflict));
+            return;
         }
-        PeerConnection established = connection.apply(extended);
+        PeerConnection established = connection.get();
         ctx.pipeline().replace(this, "connection", established);
         outcome.complete(established);
     }

@@ -8,21 +8,22 @@ import org.jspecify.annotations.Nullable;
  * The handshake message: the first message in each direction of a peer connection. Its fixed part must keep this layout
  * in all future protocol versions.
  *
- * @param status {@link #WELCOME}, {@link #EXTENDED}, {@link #REFUSED}, {@link #REMOVED} or {@link #INVITED}; only the accepting side sends the last three
+ * @param status {@link #BASIC}, {@link #EXTENDED}, {@link #REFUSED}, {@link #REMOVED} or {@link #INVITED}; only the accepting side sends the last three
  * @param toMemberId 0 in a {@link PeerProbe}
  */
 record Hello(int version, int status, long clusterId, long fromMemberId, long toMemberId) {
     static final int BYTES = 32;
     static final int MAGIC = 0x514C5250; // "QLRP"
     static final int VERSION = 1;
-    static final int WELCOME = 0;
+    /** The status of a {@link PeerProbe}, and of a member of release 0.3 or older, which is rejected. */
+    static final int BASIC = 0;
+
     static final int REFUSED = 1;
     static final int REMOVED = 2;
 
     /**
      * The handshake status with which a member announces two protocol extensions: it exchanges incarnation IDs (which
-     * identify the members' Raft directories), and it reassembles fragmented frames. Release 0.3 ignores the dialing
-     * side's status, and responds with {@link #WELCOME}.
+     * identify the members' Raft directories), and it reassembles fragmented frames.
      */
     static final int EXTENDED = 3;
 
@@ -30,6 +31,11 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
     static final int INVITED = 4;
 
     static final int REASON_BYTES_MAX = 1024;
+
+    static String tooOld(long memberId) {
+        return "member " + MemberIds.text(memberId)
+                + " runs release 0.3 or older; upgrade one release at a time, or stop all members first";
+    }
 
     void write(ByteBuf out) {
         out.writeInt(MAGIC).writeShort(version).writeShort(status);

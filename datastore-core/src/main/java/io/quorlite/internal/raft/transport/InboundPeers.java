@@ -127,9 +127,8 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
     }
 
     @Override
-    public PeerConnection create(ChannelHandlerContext ctx, long fromMemberId, boolean extended) {
-        return new PeerConnection(
-                fromMemberId, false, extended, ctx.channel(), config, sinks, this, traffic.apply(fromMemberId));
+    public PeerConnection create(ChannelHandlerContext ctx, long fromMemberId) {
+        return new PeerConnection(fromMemberId, false, ctx.channel(), config, sinks, this, traffic.apply(fromMemberId));
     }
 
     @Override

@@ -7,14 +7,14 @@ public final class InboundRequest implements PeerReply {
     private final PeerConnection connection;
     private final int kind;
     private final long requestId;
-    private final boolean successImplied;
+
     private final AtomicBoolean answered;
 
     InboundRequest(PeerConnection connection, int kind, long requestId, int flags) {
         this.connection = connection;
         this.kind = kind;
         this.requestId = requestId;
-        this.successImplied = (flags & Frame.SUCCESS_IMPLIED) != 0;
+
         this.answered = new AtomicBoolean((flags & Frame.ONE_WAY) != 0);
     }
 
@@ -30,15 +30,6 @@ public final class InboundRequest implements PeerReply {
     @Override
     public void send(byte[] payload) {
         send(FrameBody.of(payload));
-    }
-
-    @Override
-    public void confirm(byte[] payload) {
-        if (successImplied) {
-            answered.set(true);
-        } else {
-            send(payload);
-        }
     }
 
     public void send(FrameBody body) {

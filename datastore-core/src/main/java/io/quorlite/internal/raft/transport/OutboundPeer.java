@@ -205,15 +205,8 @@ final class OutboundPeer implements PeerConnection.Owner {
                                         config,
                                         memberId,
                                         admission,
-                                        extended -> new PeerConnection(
-                                                memberId,
-                                                true,
-                                                extended,
-                                                channel,
-                                                config,
-                                                sinks,
-                                                OutboundPeer.this,
-                                                traffic),
+                                        () -> new PeerConnection(
+                                                memberId, true, channel, config, sinks, OutboundPeer.this, traffic),
                                         outcome));
                     }
 

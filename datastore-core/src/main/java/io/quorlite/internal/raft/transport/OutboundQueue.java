@@ -31,20 +31,14 @@ final class OutboundQueue {
     private final Channel channel;
     private final long bytesMax;
     private final PendingCalls calls;
-    private final @Nullable SendWindow window;
+    private final SendWindow window;
     private final Queue<Entry> bulk = new ArrayDeque<>(); // event loop only
     private final Queue<Entry> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong bytes = new AtomicLong();
     private long flushedBytes; // event loop only
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
-    /**
-     * Creates the send queue of one connection.
-     *
-     * @param window paces the bulk frames; null if the peer cannot reassemble fragments, so that all frames are written
-     *     at once
-     */
-    OutboundQueue(Channel channel, long bytesMax, PendingCalls calls, @Nullable SendWindow window) {
+    OutboundQueue(Channel channel, long bytesMax, PendingCalls calls, SendWindow window) {
         this.channel = channel;
         this.bytesMax = bytesMax;
         this.calls = calls;
@@ -106,13 +100,10 @@ final class OutboundQueue {
             discard();
             return;
         }
-        long received = calls.forgetSucceeded();
-        if (window != null) {
-            window.received(received);
-        }
+        window.received(calls.forgetSucceeded());
         writeBulk();
         for (Entry entry = queue.poll(); entry != null; entry = queue.poll()) {
-            if (entry.urgent || window == null) {
+            if (entry.urgent) {
                 writeRest(entry);
             } else {
                 bulk.add(entry);
@@ -136,7 +127,7 @@ final class OutboundQueue {
     }
 
     private void writeBulk() {
-        if (window == null || bulk.isEmpty()) {
+        if (bulk.isEmpty()) {
             return;
         }
         long now = System.nanoTime();

@@ -80,11 +80,9 @@ final class PeerConnection extends ByteToMessageDecoder {
     private long reportedReceivedBytes;
     private long reportedSentBytes;
 
-    /** @param fragments whether the peer can reassemble fragments; release 0.3 cannot */
     PeerConnection(
             long memberId,
             boolean outbound,
-            boolean fragments,
             Channel channel,
             PeerTransportConfig config,
             RequestSinks sinks,
@@ -100,7 +98,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         this.certificate = PeerTls.certificate(channel.pipeline());
         this.keepAlive = new PeerKeepAlive(channel, outbound, outbound ? SILENT_TICKS_OUTBOUND : SILENT_TICKS_INBOUND);
         this.calls = new PendingCalls(memberId, channel.eventLoop(), config.pendingCallsMax());
-        this.queue = new OutboundQueue(channel, config.outboundBytesMax(), calls, fragments ? window : null);
+        this.queue = new OutboundQueue(channel, config.outboundBytesMax(), calls, window);
     }
 
     long memberId() {

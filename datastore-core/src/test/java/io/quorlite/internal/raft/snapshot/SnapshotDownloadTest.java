@@ -8,7 +8,6 @@ import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.snapshot.SnapshotDownload.Received;
 import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.transport.AddressBook;
-import io.quorlite.internal.raft.transport.PeerHandler;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.replication.DatabaseCopy;
@@ -27,7 +26,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +76,7 @@ class SnapshotDownloadTest {
 
     @Test
     void liveSnapshotIsReadOnceAndReleased() throws Exception {
-        connect(true);
+        connect();
 
         assertThat(complete(start(true)).senderVerified()).isFalse();
 
@@ -89,7 +87,7 @@ class SnapshotDownloadTest {
 
     @Test
     void keepsSeveralChunksInFlight() throws Exception {
-        connect(true);
+        connect();
         CompletableFuture<@Nullable Received> result = startHeld();
 
         Polling.await("a second request", () -> heldChunks.get() > 1);
@@ -100,7 +98,7 @@ class SnapshotDownloadTest {
 
     @Test
     void copyReplacesLiveSnapshotWithoutRepeatingChunks() throws Exception {
-        connect(true);
+        connect();
         CompletableFuture<@Nullable Received> result = startHeld();
 
         source.pins.get(0).walShare = 1;
@@ -119,7 +117,7 @@ class SnapshotDownloadTest {
 
     @Test
     void continuesFromNewSnapshotAfterPinIsLost() throws Exception {
-        connect(true);
+        connect();
         CompletableFuture<@Nullable Received> result = startHeld();
 
         source.pins.get(0).close(); // as if the sender's database were replaced
@@ -132,7 +130,7 @@ class SnapshotDownloadTest {
 
     @Test
     void resumedDownloadRepairsItsEarlierPart() throws Exception {
-        connect(true);
+        connect();
         CompletableFuture<@Nullable Received> cancelled = startHeld();
         download.cancel();
         assertThat(cancelled.get(60, TimeUnit.SECONDS)).isNull();
@@ -151,7 +149,7 @@ class SnapshotDownloadTest {
 
     @Test
     void senderThatCannotPinSendsUnverifiedCopy() throws Exception {
-        connect(true);
+        connect();
         source.pinnable = false;
 
         assertThat(complete(start(true)).senderVerified()).isFalse();
@@ -160,15 +158,8 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void olderSenderIsAskedForVerifiedCopy() throws Exception {
-        connect(false);
-
-        assertThat(complete(start(true)).senderVerified()).isTrue();
-    }
-
-    @Test
-    void olderReceiverGetsVerifiedCopyWhileLiveSnapshotIsOpen() throws Exception {
-        connect(true);
+    void receiverGetsVerifiedCopyWhileLiveSnapshotIsOpen() throws Exception {
+        connect();
         startHeld();
         download.cancel();
         download.join(60_000);
@@ -202,20 +193,12 @@ class SnapshotDownloadTest {
         return received;
     }
 
-    /** @param knowsLive false for a sender of release 0.3 */
-    private void connect(boolean knowsLive) throws IOException {
+    private void connect() throws IOException {
         new Random(1).nextBytes(content);
         List<Member> members = List.of(Trio.newMember(1), Trio.newMember(2));
         AddressBook book = new AddressBook();
         PeerTransport sending =
-                new PeerTransport(PeerTransportConfig.of(77, 1, members.get(0).peerAddress()), book) {
-                    @Override
-                    public void handle(int kind, PeerHandler handler, Executor executor) {
-                        if (knowsLive || kind != SnapshotMessages.LIVE) {
-                            super.handle(kind, handler, executor);
-                        }
-                    }
-                };
+                new PeerTransport(PeerTransportConfig.of(77, 1, members.get(0).peerAddress()), book);
         PeerTransport receiving =
                 new PeerTransport(PeerTransportConfig.of(77, 2, members.get(1).peerAddress()), book) {
                     @Override

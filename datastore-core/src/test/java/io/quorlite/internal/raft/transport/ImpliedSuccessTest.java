@@ -56,7 +56,7 @@ class ImpliedSuccessTest {
     @BeforeEach
     void connect() throws Exception {
         PeerTransport two = cluster.start(TWO);
-        two.handle(CONFIRMS, (from, payload, reply) -> reply.confirm("done".getBytes(UTF_8)));
+        two.handle(CONFIRMS, (from, payload, reply) -> {});
         two.handle(REJECTS, (from, payload, reply) -> reply.send("rejected".getBytes(UTF_8)));
         one = cluster.start(ONE, config -> config.pendingCallsMax(CALLS_MAX));
         TransportCluster.connect(one, TWO);
@@ -75,11 +75,11 @@ class ImpliedSuccessTest {
 
     /** Waits until the peer has handled all earlier requests, and its responses have arrived. */
     private void roundTrip() throws Exception {
-        assertThat(one.call(TWO, CONFIRMS, new byte[0], LONG).get()).asString().isEqualTo("done");
+        assertThat(one.call(TWO, REJECTS, new byte[0], LONG).get()).asString().isEqualTo("rejected");
     }
 
     @Test
-    void peerRespondsOnlyToFailure() throws Exception {
+    void callerReceivesFailure() throws Exception {
         Inferring confirmed = call(CONFIRMS, LONG);
         Inferring rejected = call(REJECTS, LONG);
 

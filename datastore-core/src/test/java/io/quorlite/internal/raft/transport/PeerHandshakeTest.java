@@ -3,12 +3,14 @@ package io.quorlite.internal.raft.transport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -52,13 +54,16 @@ class PeerHandshakeTest {
     }
 
     private static void hello(Socket socket, int version, long cluster, long from, long to) throws Exception {
-        DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-        out.writeInt(Hello.MAGIC);
-        out.writeShort(version);
-        out.writeShort(0);
-        out.writeLong(cluster);
-        out.writeLong(from);
-        out.writeLong(to);
+        send(socket, new Hello(version, Hello.EXTENDED, cluster, from, to));
+    }
+
+    private static void send(Socket socket, Hello hello) throws Exception {
+        ByteBuf out = Unpooled.buffer();
+        hello.write(out);
+        if (hello.status() == Hello.EXTENDED) {
+            Hello.writeBlock(out, new byte[0]);
+        }
+        socket.getOutputStream().write(ByteBufUtil.getBytes(out));
     }
 
     /** Returns whether the peer closes the connection without sending another byte. */
@@ -133,6 +138,25 @@ class PeerHandshakeTest {
     }
 
     @Test
+    void rejectsMemberOfRelease03InBothDirections() throws Exception {
+        PeerTransport two = cluster.start(TWO);
+        Hello old = new Hello(Hello.VERSION, Hello.BASIC, TransportCluster.CLUSTER, ONE, TWO);
+        try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            cluster.book.put(ONE, new PeerAddress("127.0.0.1", server.getLocalPort()));
+            assertThat(two.connect(ONE)).isFalse();
+            try (Socket accepted = server.accept()) {
+                send(accepted, old);
+                Polling.await(
+                        "the reason", () -> !log.containing("runs release 0.3").isEmpty());
+            }
+        }
+        try (Socket socket = connectTo(two)) {
+            send(socket, old);
+            assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).contains("runs release 0.3");
+        }
+    }
+
+    @Test
     void rejectsOtherProtocolVersionWithReason() throws Exception {
         PeerTransport two = echoing(TWO);
         try (Socket socket = connectTo(two)) {
@@ -183,7 +207,7 @@ class PeerHandshakeTest {
         assertWorks(one, TWO);
         try (Socket socket = connectTo(two)) {
             hello(socket, Hello.VERSION, TransportCluster.CLUSTER, THREE, TWO);
-            assertThat(socket.getInputStream().readNBytes(Hello.BYTES)).hasSize(Hello.BYTES);
+            socket.getInputStream().skipNBytes(Hello.BYTES + Short.BYTES);
             socket.getOutputStream().write(new byte[] {-1, -1, -1, -1, 0, 0});
 
             assertThat(isClosed(socket)).isTrue();
@@ -263,7 +287,7 @@ class PeerHandshakeTest {
                 hello(accepted, Hello.VERSION, TransportCluster.CLUSTER, TWO, ONE);
                 Polling.await("connected", () -> one.isConnected(TWO));
                 int frame = 12 << 20;
-                one.send(TWO, ECHO, new byte[frame]);
+                one.send(TWO, PeerKinds.BARRIER, new byte[frame]); // urgent, so the send window does not pace it
 
                 DataInputStream in = new DataInputStream(accepted.getInputStream());
                 in.readFully(new byte[Hello.BYTES]);

@@ -1,9 +1,6 @@
 package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.datastore.MemberOrders;
-import io.quorlite.internal.membership.Feature;
-import io.quorlite.members.ClusterVersion;
-import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.server.AdminReply;
@@ -19,7 +16,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -41,16 +37,15 @@ final class LeaderRoute {
     }
 
     Routes.Handler onLeader(Routes.Handler handler) {
-        return route(handler, ReplicationStatus::isLeader);
+        return route(handler, /* needsLeader= */ true);
     }
 
     /**
      * Wraps a handler that reaches the leader through {@link MemberOrders}, so that it runs on this node after this
-     * node has caught up. A leader of release 0.3 does not support all of those RPCs, so during an upgrade the request
-     * is forwarded to that leader's admin API instead.
+     * node has caught up.
      */
     Routes.Handler onAnyMember(Routes.Handler handler) {
-        ClusterVersion version = node.store().version();
+
         return route(
                 request -> {
                     if (!raftStatus.get().isLeader()) {
@@ -58,19 +53,16 @@ final class LeaderRoute {
                     }
                     return handler.handle(request);
                 },
-                status -> status.isLeader()
-                        || Feature.FORWARDED_MEMBERSHIP_REQUESTS.isEnabled(version)
-                        || Feature.FORWARDED_MEMBERSHIP_REQUESTS.isIn(
-                                version.of(status.leaderId()).orElse(Release.FIRST)));
+                /* needsLeader= */ false);
     }
 
-    private Routes.Handler route(Routes.Handler handler, Predicate<ReplicationStatus> runsHere) {
+    private Routes.Handler route(Routes.Handler handler, boolean needsLeader) {
         return request -> {
             long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
             while (true) {
                 try {
                     ReplicationStatus status = awaitLeader();
-                    return runsHere.test(status) ? handler.handle(request) : forward(request, status);
+                    return needsLeader && !status.isLeader() ? forward(request, status) : handler.handle(request);
                 } catch (AgentException e) {
                     // Without a leader nothing was done, so a retry is safe. Only the node that first received the
                     // request retries.
