@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the messages about a fault name its cause, and that the steps which they advise work. */
 @Full
 @RealTime
-class AdviceTest {
+class AdviceIT {
     @Test
     void statusAdvisesSalvageAndARestoreOfCorruptDataCanBeUndone() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(1)) {

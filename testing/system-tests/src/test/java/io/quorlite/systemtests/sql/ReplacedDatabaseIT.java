@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 @Full
 @RealTime
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ReplacedDatabaseTest {
+class ReplacedDatabaseIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private AgentCluster cluster;
