@@ -24,7 +24,7 @@
         <configuration>
           <java>
             <includes><include>*/src/*/java/**/*.java</include><include>testing/*/src/*/java/**/*.java</include></includes>
-            <palantirJavaFormat><version>2.103.0</version><formatJavadoc>false</formatJavadoc></palantirJavaFormat>
+            <palantirJavaFormat><version>2.103.0</version><formatJavadoc>true</formatJavadoc></palantirJavaFormat>
             <removeUnusedImports/>
             <formatAnnotations/>
           </java>

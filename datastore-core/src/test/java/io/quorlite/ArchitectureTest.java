@@ -37,8 +37,8 @@ class ArchitectureTest {
             "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.integrity");
 
     /**
-     * The packages that a low-level package may import, besides {@code support} and the API's value types. A name that ends in two dots
-     * includes the subpackages. Higher packages are limited only by the ban on cycles.
+     * The packages that a low-level package may import, besides {@code support} and the API's value types. A name that
+     * ends in two dots includes the subpackages. Higher packages are limited only by the ban on cycles.
      */
     private static final String IMPORTS = """
             auth:              lease
@@ -200,7 +200,9 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .haveNameMatching("io\\.quorlite\\.sofajraft\\.(?!protobuf\\.).*");
 
-    /** Each assumption about SOFAJRaft's internals has its own test; see the package description of {@code raft.jraft}. */
+    /**
+     * Each assumption about SOFAJRaft's internals has its own test; see the package description of {@code raft.jraft}.
+     */
     @ArchTest
     static final ArchRule onlyTwoPackagesUseTheRaftLibrarysInternals = noClasses()
             .that()

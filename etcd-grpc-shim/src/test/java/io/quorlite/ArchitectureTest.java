@@ -84,7 +84,10 @@ class ArchitectureTest {
     static final ArchRule internalPackagesAreFreeOfCycles =
             slices().matching("io.quorlite.(*).internal.(*)").should().beFreeOfCycles();
 
-    /** Only the mapper and the services translate protobuf messages. WatchCall and KeepAliveStream count as parts of their services. */
+    /**
+     * Only the mapper and the services translate protobuf messages. WatchCall and KeepAliveStream count as parts of
+     * their services.
+     */
     @ArchTest
     static final ArchRule onlyTheMapperAndTheServicesUseGeneratedTypes = noClasses()
             .that()

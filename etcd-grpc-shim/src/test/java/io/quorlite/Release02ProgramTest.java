@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An embedding program written against release 0.2, which uses only that release's API. Never change this class to make it compile
- * or pass: users' programs do not change either.
+ * An embedding program written against release 0.2, which uses only that release's API. Never change this class to make
+ * it compile or pass: users' programs do not change either.
  */
 @RealTime
 @SafetyVerdict

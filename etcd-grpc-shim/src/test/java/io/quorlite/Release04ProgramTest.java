@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An embedding program written against release 0.4, which uses the API that the release added. Never change this class to make it compile
- * or pass: users' programs do not change either.
+ * An embedding program written against release 0.4, which uses the API that the release added. Never change this class
+ * to make it compile or pass: users' programs do not change either.
  */
 @RealTime
 @SafetyVerdict

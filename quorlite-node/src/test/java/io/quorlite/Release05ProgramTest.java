@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An application written against release 0.5, which uses the API that the release added. Never change this class
- * to make it compile or pass: users' applications do not change either.
+ * An application written against release 0.5, which uses the API that the release added. Never change this class to
+ * make it compile or pass: users' applications do not change either.
  */
 @RealTime
 @SafetyVerdict

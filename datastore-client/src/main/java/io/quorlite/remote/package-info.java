@@ -1,6 +1,6 @@
 /**
- * The gRPC transport of the JDBC driver: {@link io.quorlite.remote.RemoteProvider} opens
- * {@code jdbc:quorlite://} URLs. It runs inside users' applications, so it does not depend on the datastore.
+ * The gRPC transport of the JDBC driver: {@link io.quorlite.remote.RemoteProvider} opens {@code jdbc:quorlite://} URLs.
+ * It runs inside users' applications, so it does not depend on the datastore.
  */
 @NullMarked
 package io.quorlite.remote;

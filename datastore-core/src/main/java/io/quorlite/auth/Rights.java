@@ -111,12 +111,18 @@ public final class Rights {
         }
     }
 
-    /** Returns whether the caller has the role root, or a read or read-write permission on the single key {@code /quorlite/sql/NAME}. */
+    /**
+     * Returns whether the caller has the role root, or a read or read-write permission on the single key
+     * {@code /quorlite/sql/NAME}.
+     */
     public boolean mayReadDatabase(String name) {
         return root || databases.containsKey(name);
     }
 
-    /** Returns whether the caller has the role root, or a read-write permission on the single key {@code /quorlite/sql/NAME}. */
+    /**
+     * Returns whether the caller has the role root, or a read-write permission on the single key
+     * {@code /quorlite/sql/NAME}.
+     */
     public boolean mayWriteDatabase(String name) {
         return root || databases.getOrDefault(name, false);
     }

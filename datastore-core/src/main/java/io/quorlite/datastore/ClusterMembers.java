@@ -14,13 +14,14 @@ import java.util.function.Supplier;
 /**
  * The API for Raft membership changes, one member at a time.
  *
- * <p>Only the leader can make changes; on a follower they fail with {@link DatastoreException.Kind#MEMBERSHIP}, so prefer {@link Datastore#memberOrders}. A change's future completes when the change is
- * committed. A change that is currently unsafe, for example because too few reachable voters would remain, fails with
+ * <p>Only the leader can make changes; on a follower they fail with {@link DatastoreException.Kind#MEMBERSHIP}, so
+ * prefer {@link Datastore#memberOrders}. A change's future completes when the change is committed. A change that is
+ * currently unsafe, for example because too few reachable voters would remain, fails with
  * {@link DatastoreException.Kind#MEMBERSHIP} and has no effect. After any other failure, read the membership again to
  * find out whether the change took effect.
  *
- * <p>The <em>leader preference</em> consists of the arbiters and the leader domain. It is stored in the cluster, can be changed on any member,
- * and needs cluster version 0.4.
+ * <p>The <em>leader preference</em> consists of the arbiters and the leader domain. It is stored in the cluster, can be
+ * changed on any member, and needs cluster version 0.4.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -55,8 +56,8 @@ public interface ClusterMembers {
     default void clearWithMember(MemberBelongings belongings) {}
 
     /**
-     * Sets the source of this member's status on a topic, which other members fetch with {@link #statusOf}. The application
-     * chooses the topics and the format.
+     * Sets the source of this member's status on a topic, which other members fetch with {@link #statusOf}. The
+     * application chooses the topics and the format.
      *
      * @param status called on a network thread, so it must not block
      */
@@ -64,7 +65,8 @@ public interface ClusterMembers {
 
     /**
      * Fetches the status that another member {@linkplain #publishStatus publishes}. The result is empty if that member
-     * publishes none on that topic. The future fails if that member is unreachable, or does not respond within two seconds.
+     * publishes none on that topic. The future fails if that member is unreachable, or does not respond within two
+     * seconds.
      */
     default CompletableFuture<byte[]> statusOf(long memberId, String topic) {
         return CompletableFuture.completedFuture(new byte[0]);
@@ -79,10 +81,12 @@ public interface ClusterMembers {
     }
 
     /**
-     * Makes a member an arbiter, or an ordinary member again. An arbiter is a full replica that votes and can win an election, but transfers
-     * leadership as soon as an ordinary voter is healthy and has caught up. Automatic role management keeps an arbiter a voter.
+     * Makes a member an arbiter, or an ordinary member again. An arbiter is a full replica that votes and can win an
+     * election, but transfers leadership as soon as an ordinary voter is healthy and has caught up. Automatic role
+     * management keeps an arbiter a voter.
      *
-     * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP} if there is no such member, or the cluster version is below 0.4.
+     * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP} if there is no such member, or the cluster version is
+     * below 0.4.
      */
     default CompletableFuture<Void> setArbiter(long memberId, boolean arbiter) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("setArbiter"));
@@ -103,8 +107,9 @@ public interface ClusterMembers {
     }
 
     /**
-     * Sets the failure domain in which the leader should be; an empty string means any. A leader elsewhere transfers leadership to a voter in
-     * that domain after the voter has been healthy for ten seconds. A manual transfer out of the domain stays in effect for ten minutes.
+     * Sets the failure domain in which the leader should be; an empty string means any. A leader elsewhere transfers
+     * leadership to a voter in that domain after the voter has been healthy for ten seconds. A manual transfer out of
+     * the domain stays in effect for ten minutes.
      *
      * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP} if the cluster version is below 0.4.
      *

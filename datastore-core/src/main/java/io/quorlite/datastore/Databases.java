@@ -130,12 +130,13 @@ public final class Databases {
     }
 
     /**
-     * Calls {@code listener} after commits to an existing database have become readable on this member. The first call follows at once, and says that anything may have
-     * changed. The calls run one at a time on the callback threads, and may block. Changes during a call are merged into the next one, and never missed.
+     * Calls {@code listener} after commits to an existing database have become readable on this member. The first call
+     * follows at once, and says that anything may have changed. The calls run one at a time on the callback threads,
+     * and may block. Changes during a call are merged into the next one, and never missed.
      *
      * @param tables the tables and views to follow; empty for the whole database
-     * @return a future whose cancellation ends the subscription. It fails if the listener throws, the database is dropped, the store closes, or no quorum responds while the
-     *     database is being replaced
+     * @return a future whose cancellation ends the subscription. It fails if the listener throws, the database is
+     *     dropped, the store closes, or no quorum responds while the database is being replaced
      * @throws IllegalArgumentException if the name is invalid, or the tables' names exceed 16,384 characters together
      */
     public CompletableFuture<Void> listen(String name, Set<String> tables, Consumer<ChangeNotification> listener) {
@@ -146,7 +147,8 @@ public final class Databases {
     }
 
     /**
-     * Follows a database as {@link #listen} does, for a listener that does not block. The next call waits until the stage of the previous call has completed.
+     * Follows a database as {@link #listen} does, for a listener that does not block. The next call waits until the
+     * stage of the previous call has completed.
      *
      * @param executor runs the calls; must not run them on the submitting thread
      */
@@ -203,7 +205,8 @@ public final class Databases {
     }
 
     /**
-     * Returns whether this member has stopped applying a database's commits, until it has a snapshot or free disk space. Does no I/O. This method is not API.
+     * Returns whether this member has stopped applying a database's commits, until it has a snapshot or free disk
+     * space. Does no I/O. This method is not API.
      *
      * @hidden
      */
@@ -212,7 +215,10 @@ public final class Databases {
         return database != null && (database.needsSnapshot() || database.isPaused());
     }
 
-    /** Returns sorted descriptions of this member's SQLite extensions, and of the application's functions and collations. All members should have the same. */
+    /**
+     * Returns sorted descriptions of this member's SQLite extensions, and of the application's functions and
+     * collations. All members should have the same.
+     */
     public List<String> extensions() {
         return extensions;
     }

@@ -64,7 +64,8 @@ import java.util.function.Supplier;
  * }</pre>
  *
  * <p>Thread-safe. No method blocks except {@link #open}, {@link #close} and those that say so. Futures fail with a
- * {@link DatastoreException}. They complete on the store's callback threads, where a dependent stage that blocks cannot stall the member.
+ * {@link DatastoreException}. They complete on the store's callback threads, where a dependent stage that blocks cannot
+ * stall the member.
  */
 public final class Datastore implements AutoCloseable {
     /**
@@ -117,7 +118,8 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Opens the member for Quorlite's own node agent. This method is not API, because {@code host} has an internal type.
+     * Opens the member for Quorlite's own node agent. This method is not API, because {@code host} has an internal
+     * type.
      *
      * @hidden
      */
@@ -166,13 +168,14 @@ public final class Datastore implements AutoCloseable {
 
     /**
      * Restores a backup into the data directory of {@code config}, as a new single-node cluster. Afterwards,
-     * {@link #open} it with the same configuration and let other members join. If {@code config} has peers, restore on one member only, and
-     * open that member first; the others join it with empty directories. Blocks.
+     * {@link #open} it with the same configuration and let other members join. If {@code config} has peers, restore on
+     * one member only, and open that member first; the others join it with empty directories. Blocks.
      *
      * @param backup a Quorlite backup or an etcd snapshot; not modified
      * @return the backup's metadata
      * @throws IOException if the backup is corrupt, or the directory already contains data
-     * @throws IllegalArgumentException if {@code config} lists only one peer, or is configured to join an existing cluster
+     * @throws IllegalArgumentException if {@code config} lists only one peer, or is configured to join an existing
+     *     cluster
      */
     public static Backup restore(Path backup, DatastoreConfig config) throws IOException {
         return restore(backup, config, 0);
@@ -238,7 +241,8 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Opens the feed of changes for the node agent's continuous backup. This method is not API, because it returns an internal type.
+     * Opens the feed of changes for the node agent's continuous backup. This method is not API, because it returns an
+     * internal type.
      *
      * @hidden
      */
@@ -309,7 +313,10 @@ public final class Datastore implements AutoCloseable {
         return hostClient.compact(revision, physical);
     }
 
-    /** Sets how much history automatic compaction retains while this member is the leader. The value is not persisted: a restart restores the configured retention. */
+    /**
+     * Sets how much history automatic compaction retains while this member is the leader. The value is not persisted: a
+     * restart restores the configured retention.
+     */
     public void historyRetention(HistoryRetention retention) {
         node.autoCompaction().retention(retention);
     }

@@ -272,8 +272,8 @@ public record DatastoreConfig(
      */
     public record PeerSecurity(TlsIdentity identity, CertificateCheck check) {
         /**
-         * Creates settings that accept every peer whose certificate {@code identity} trusts. Host names are not verified,
-         * so the CA must issue certificates only to this cluster's members.
+         * Creates settings that accept every peer whose certificate {@code identity} trusts. Host names are not
+         * verified, so the CA must issue certificates only to this cluster's members.
          */
         public PeerSecurity(TlsIdentity identity) {
             this(identity, (certificate, memberId) -> null);
@@ -382,8 +382,9 @@ public record DatastoreConfig(
         }
 
         /**
-         * Forbids a member with several peers and an empty directory to found a cluster. {@link Datastore#open} then waits up to the request timeout for a running peer. Set it
-         * after a restore, or to grow a single-node cluster, if the member with the data may start last. Default: false.
+         * Forbids a member with several peers and an empty directory to found a cluster. {@link Datastore#open} then
+         * waits up to the request timeout for a running peer. Set it after a restore, or to grow a single-node cluster,
+         * if the member with the data may start last. Default: false.
          */
         public Builder existingCluster(boolean existingCluster) {
             this.existingCluster = existingCluster;
@@ -427,7 +428,10 @@ public record DatastoreConfig(
             return this;
         }
 
-        /** Turns on automatic compaction, which a store that writes keys or takes locks needs unless the application compacts. The leader's value applies. Default: {@link HistoryRetention#ALL}. */
+        /**
+         * Turns on automatic compaction, which a store that writes keys or takes locks needs unless the application
+         * compacts. The leader's value applies. Default: {@link HistoryRetention#ALL}.
+         */
         public Builder historyRetention(HistoryRetention historyRetention) {
             this.historyRetention = historyRetention;
             return this;
@@ -440,7 +444,8 @@ public record DatastoreConfig(
         }
 
         /**
-         * Sets the time after which a statement of an SQL write transaction is cancelled: 1 ms to 365 days. The leader's value applies. Default: 10 minutes.
+         * Sets the time after which a statement of an SQL write transaction is cancelled: 1 ms to 365 days. The
+         * leader's value applies. Default: 10 minutes.
          */
         public Builder sqlStatementTimeout(Duration sqlStatementTimeout) {
             this.sqlStatementTimeout = sqlStatementTimeout;
@@ -448,12 +453,14 @@ public record DatastoreConfig(
         }
 
         /**
-         * Adds a scalar function to all SQL databases. Every member must register the same functions, because the leader runs writes and each member runs its own queries.
+         * Adds a scalar function to all SQL databases. Every member must register the same functions, because the
+         * leader runs writes and each member runs its own queries.
          *
-         * @param name the function's name in SQL, which is case-insensitive. The function replaces a built-in function of that name
+         * @param name the function's name in SQL, which is case-insensitive. The function replaces a built-in function
+         *     of that name
          * @param argumentCount 0 to 100, or {@link SqlOptions.Function#ANY_ARGUMENT_COUNT}
-         * @param deterministic whether equal arguments give equal results, on every member and in every version of the application. SQLite allows only deterministic functions in
-         *     indexes and generated columns
+         * @param deterministic whether equal arguments give equal results, on every member and in every version of the
+         *     application. SQLite allows only deterministic functions in indexes and generated columns
          * @throws IllegalArgumentException if the name or the argument count is invalid
          */
         public Builder sqlFunction(String name, int argumentCount, boolean deterministic, ScalarFunction body) {
@@ -465,8 +472,9 @@ public record DatastoreConfig(
          * Adds a collation to all SQL databases. Every member must register the same collations.
          *
          * @param name the collation's name in a {@code COLLATE} clause, which is case-insensitive
-         * @param order a total order, which must be the same on every member and in every version of the application, because indexes are stored in that order. It must be
-         *     thread-safe and must not call the store. If it throws, the statement fails and has no effect
+         * @param order a total order, which must be the same on every member and in every version of the application,
+         *     because indexes are stored in that order. It must be thread-safe and must not call the store. If it
+         *     throws, the statement fails and has no effect
          * @throws IllegalArgumentException if the name is invalid or is that of a built-in collation
          */
         public Builder sqlCollation(String name, Comparator<String> order) {
@@ -475,7 +483,8 @@ public record DatastoreConfig(
         }
 
         /**
-         * Loads a native SQLite extension into all SQL databases. Every member needs the same extensions. Native code can crash the process, and every SQL client can call it.
+         * Loads a native SQLite extension into all SQL databases. Every member needs the same extensions. Native code
+         * can crash the process, and every SQL client can call it.
          */
         public Builder sqlExtension(Path library) {
             sqlExtensions.add(library);

@@ -133,7 +133,9 @@ public final class DatastoreCounts {
         return node.sql().rebuild().done();
     }
 
-    /** Returns the size in bytes of the reserve file, which the member truncates to free space when the disk is full. */
+    /**
+     * Returns the size in bytes of the reserve file, which the member truncates to free space when the disk is full.
+     */
     public long diskReserveBytes() {
         return node.health().disk().reservedBytes();
     }

@@ -109,8 +109,8 @@ public final class DatastoreException extends RuntimeException {
     }
 
     /**
-     * Returns whether the request's result did not fit in the member's memory. With {@link Kind#OUTCOME_UNKNOWN} the write was
-     * committed and only its result is lost; with any other kind nothing has changed.
+     * Returns whether the request's result did not fit in the member's memory. With {@link Kind#OUTCOME_UNKNOWN} the
+     * write was committed and only its result is lost; with any other kind nothing has changed.
      */
     public boolean isResultTooLarge() {
         return resultTooLarge;

@@ -3,13 +3,17 @@ package io.quorlite.datastore;
 import java.time.Duration;
 
 /**
- * The key history that automatic compaction retains: either a duration or a number of revisions. Older revisions can no longer be read or watched.
+ * The key history that automatic compaction retains: either a duration or a number of revisions. Older revisions can no
+ * longer be read or watched.
  *
  * @param time one second to 366 days, or zero. A member counts the age of a revision from its own start at the earliest
  * @param revisions the number of revisions, which the leader checks every five minutes, or 0
  */
 public record HistoryRetention(Duration time, long revisions) {
-    /** Turns automatic compaction off. The history then grows with every write until the application calls {@link Datastore#compact}. */
+    /**
+     * Turns automatic compaction off. The history then grows with every write until the application calls
+     * {@link Datastore#compact}.
+     */
     public static final HistoryRetention ALL = new HistoryRetention(Duration.ZERO, 0);
 
     public HistoryRetention {

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Opens a member whose configuration lists several peers. If one of them has the data of a single-node cluster, as after a restore, the others
- * join that cluster instead of founding an empty one.
+ * Opens a member whose configuration lists several peers. If one of them has the data of a single-node cluster, as
+ * after a restore, the others join that cluster instead of founding an empty one.
  *
- * <p>A new member probes its peers again after it has opened its own port. Of two members that start different clusters at the same time, at
- * least one therefore finds the other, and stops.
+ * <p>A new member probes its peers again after it has opened its own port. Of two members that start different clusters
+ * at the same time, at least one therefore finds the other, and stops.
  */
 final class InitialPeers {
     private static final Logger LOG = Loggers.getLogger(InitialPeers.class);
@@ -67,7 +67,10 @@ final class InitialPeers {
         return Datastore.open(alone(invitation), HostSettings.DEFAULT, founder.clusterId());
     }
 
-    /** Returns the ID under which a peer joins. The ID depends on the cluster, because a removed member's ID is never accepted again. */
+    /**
+     * Returns the ID under which a peer joins. The ID depends on the cluster, because a removed member's ID is never
+     * accepted again.
+     */
     private static long joiningId(long foundingId, long clusterId) {
         return Math.max(1, (foundingId ^ clusterId) >>> 1);
     }

@@ -179,7 +179,9 @@ public final class MemberOrders {
                 sendToLeader(MembershipRequest.of(Verb.DEMOTE, memberId, force ? MembershipRequest.FORCE : "")));
     }
 
-    /** Makes a voter the leader, or any other voter if {@code memberId} is 0. The leader must run release 0.4 or later. */
+    /**
+     * Makes a voter the leader, or any other voter if {@code memberId} is 0. The leader must run release 0.4 or later.
+     */
     public CompletableFuture<Void> transferLeadership(long memberId) {
         String from = Long.toString(replication.status().leaderId());
         return callbacks.after(poll(MembershipRequest.of(Verb.TRANSFER, memberId, from), new AtomicBoolean())

@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A member's settings for running SQL. Set them with the methods of {@link DatastoreConfig.Builder} that start with {@code sql}. Immutable.
+ * A member's settings for running SQL. Set them with the methods of {@link DatastoreConfig.Builder} that start with
+ * {@code sql}. Immutable.
  *
  * @param statementTimeout the time after which the leader cancels a statement of a write transaction; 1 ms to 365 days
  * @param functions the application's scalar functions; no two may have the same name and argument count

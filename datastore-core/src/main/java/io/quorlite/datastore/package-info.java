@@ -118,8 +118,8 @@
  * <h2>Threads</h2>
  *
  * <p>Every method may be called from any thread. Apart from {@code open}, {@code close} and methods documented as
- * blocking, none blocks. Futures share the store's callback threads, so run slow continuations with {@code thenApplyAsync}
- * and your own executor.
+ * blocking, none blocks. Futures share the store's callback threads, so run slow continuations with
+ * {@code thenApplyAsync} and your own executor.
  *
  * <h2>Close</h2>
  *

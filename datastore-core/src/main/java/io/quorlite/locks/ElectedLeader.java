@@ -7,8 +7,9 @@ import io.quorlite.mvcc.Op;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The leadership of an application's election: a {@link FencedLock} whose holder publishes a value, such as its address.
- * It is unrelated to the Raft leader. Win it with {@link Locks#campaign}, and resign with {@link #close}. Thread-safe.
+ * The leadership of an application's election: a {@link FencedLock} whose holder publishes a value, such as its
+ * address. It is unrelated to the Raft leader. Win it with {@link Locks#campaign}, and resign with {@link #close}.
+ * Thread-safe.
  */
 public final class ElectedLeader extends FencedLock {
     private final Bytes key;

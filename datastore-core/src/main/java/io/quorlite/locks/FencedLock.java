@@ -16,9 +16,9 @@ import java.util.function.Consumer;
  * An acquired cluster-wide lock with a fencing token. Acquire it with {@link Locks#lock}, and release it with
  * {@link #close}. Thread-safe; any thread may use and release the lock.
  *
- * <p>The lock is lost if its {@link RenewingLease} is lost, its key is deleted, or the store stops. A loss is permanent. A thread can
- * be paused between any check and its next write, so only {@link #write}, {@link #guard} and {@link #fencingToken}
- * protect data from a former holder.
+ * <p>The lock is lost if its {@link RenewingLease} is lost, its key is deleted, or the store stops. A loss is
+ * permanent. A thread can be paused between any check and its next write, so only {@link #write}, {@link #guard} and
+ * {@link #fencingToken} protect data from a former holder.
  */
 public sealed class FencedLock implements AutoCloseable permits ElectedLeader {
     private final StoreClient store;
@@ -35,8 +35,8 @@ public sealed class FencedLock implements AutoCloseable permits ElectedLeader {
      * Returns the fencing token: the create revision of the lock's key, which is higher than the token of every earlier
      * holder. An SQL database or another system must store the highest token that it has seen, and reject lower ones.
      *
-     * <p>Tokens keep rising across a restore if revisions do, which is the default. They also keep rising
-     * after a recovery from the loss of the quorum.
+     * <p>Tokens keep rising across a restore if revisions do, which is the default. They also keep rising after a
+     * recovery from the loss of the quorum.
      */
     public final long fencingToken() {
         return entry.createRevision();
@@ -62,11 +62,11 @@ public sealed class FencedLock implements AutoCloseable permits ElectedLeader {
     }
 
     /**
-     * Executes {@code operations} in one transaction, on the condition {@link #guard}. Use {@link Op.Nested} for further
-     * conditions. Does not block.
+     * Executes {@code operations} in one transaction, on the condition {@link #guard}. Use {@link Op.Nested} for
+     * further conditions. Does not block.
      *
-     * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND}, and changes nothing, if the lock is lost or released.
-     * Other failures are those of any transaction.
+     * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND}, and changes nothing, if the lock is lost or
+     * released. Other failures are those of any transaction.
      */
     public final CompletableFuture<TxnResult> write(Op... operations) {
         if (!isHeld()) {
@@ -93,8 +93,8 @@ public sealed class FencedLock implements AutoCloseable permits ElectedLeader {
     }
 
     /**
-     * Registers a callback that is called once, with the reason, if the lock is lost or has already been lost. Releasing
-     * the lock is not a loss. Each callback runs on a new thread, so it may block and may call the store.
+     * Registers a callback that is called once, with the reason, if the lock is lost or has already been lost.
+     * Releasing the lock is not a loss. Each callback runs on a new thread, so it may block and may call the store.
      */
     public final void onLost(Consumer<? super DatastoreException> callback) {
         lease.onLost(callback);

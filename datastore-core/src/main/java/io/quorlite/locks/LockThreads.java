@@ -19,7 +19,10 @@ final class LockThreads {
      */
     static final ScheduledExecutorService REQUESTS = serial("quorlite-locks");
 
-    /** The timer for local deadlines. It never calls a store, so that a stalled member cannot delay the report of a loss. */
+    /**
+     * The timer for local deadlines. It never calls a store, so that a stalled member cannot delay the report of a
+     * loss.
+     */
     static final ScheduledExecutorService DEADLINES = serial("quorlite-lease-deadlines");
 
     private LockThreads() {}
@@ -42,7 +45,10 @@ final class LockThreads {
         }
     }
 
-    /** Returns the {@link DatastoreException} inside {@code failure}, or one of kind {@code STOPPED} for any other cause. */
+    /**
+     * Returns the {@link DatastoreException} inside {@code failure}, or one of kind {@code STOPPED} for any other
+     * cause.
+     */
     static DatastoreException asDatastoreException(Throwable failure) {
         Throwable cause = Futures.unwrap(failure);
         return cause instanceof DatastoreException known

@@ -21,13 +21,12 @@ import java.util.function.BiFunction;
 /**
  * The entry point for a store's self-renewing leases, locks and elections. Cheap to create. Thread-safe.
  *
- * <p>Each lock and each candidate has a lease of its own. Its {@code ttl} is the longest time for which a crashed holder
- * blocks the others, plus any Raft election. The TTL is rounded up to whole seconds and to the store's minimum.
+ * <p>Each lock and each candidate has a lease of its own. Its {@code ttl} is the longest time for which a crashed
+ * holder blocks the others, plus any Raft election. The TTL is rounded up to whole seconds and to the store's minimum.
  *
- * <p>Every method except {@link #leader} blocks. A blocking method throws a
- * {@link DatastoreException} if a request fails or the lease is lost during the wait. The caller then holds nothing,
- * whatever the exception's kind, and may retry. An empty name, or a TTL that is not positive, causes an
- * {@link IllegalArgumentException}.
+ * <p>Every method except {@link #leader} blocks. A blocking method throws a {@link DatastoreException} if a request
+ * fails or the lease is lost during the wait. The caller then holds nothing, whatever the exception's kind, and may
+ * retry. An empty name, or a TTL that is not positive, causes an {@link IllegalArgumentException}.
  */
 public final class Locks {
     private static final long NO_TIMEOUT = Long.MAX_VALUE;
@@ -51,8 +50,8 @@ public final class Locks {
     }
 
     /**
-     * Waits for the lock {@code name} and acquires it. Callers acquire a lock in the order in which they joined its queue.
-     * The lock is not reentrant: a second call waits for the first, also in the same thread.
+     * Waits for the lock {@code name} and acquires it. Callers acquire a lock in the order in which they joined its
+     * queue. The lock is not reentrant: a second call waits for the first, also in the same thread.
      *
      * @param name the lock's name, as for {@code etcdctl lock}; every key that starts with {@code name/} counts as a
      *     holder or waiter
@@ -74,8 +73,8 @@ public final class Locks {
     /**
      * Joins the election {@code name} and waits to become its leader. Candidates win in the order in which they joined.
      *
-     * @param name the election's name, as for {@code etcdctl elect}; every key that starts with {@code name/} counts as a
-     *     candidate
+     * @param name the election's name, as for {@code etcdctl elect}; every key that starts with {@code name/} counts as
+     *     a candidate
      * @param value the value that {@link #leader} returns while this candidate leads
      */
     public ElectedLeader campaign(String name, Duration ttl, Bytes value) throws InterruptedException {
@@ -84,8 +83,8 @@ public final class Locks {
     }
 
     /**
-     * Reads the key of an election's leader or of a lock's holder, linearizably. The key has the leader's value, and its
-     * create revision is the fencing token. Completes with empty if there is no candidate.
+     * Reads the key of an election's leader or of a lock's holder, linearizably. The key has the leader's value, and
+     * its create revision is the fencing token. Completes with empty if there is no candidate.
      */
     public CompletableFuture<Optional<KeyValue>> leader(String name) {
         return queue(application, name)

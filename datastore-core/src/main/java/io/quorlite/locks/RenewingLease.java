@@ -21,8 +21,8 @@ import org.slf4j.Logger;
  * A lease that is renewed automatically until it is closed or lost, like a session of etcd's client. Create it with
  * {@link Locks#lease}. Thread-safe.
  *
- * <p>The lease is lost if it is revoked, or if no renewal succeeds in time. This process measures
- * that time on its own monotonic clock, and gives the lease up before the cluster can expire it. A loss is permanent.
+ * <p>The lease is lost if it is revoked, or if no renewal succeeds in time. This process measures that time on its own
+ * monotonic clock, and gives the lease up before the cluster can expire it. A loss is permanent.
  */
 public final class RenewingLease implements AutoCloseable {
     private static final Logger LOG = Loggers.getLogger(RenewingLease.class);
@@ -155,7 +155,10 @@ public final class RenewingLease implements AutoCloseable {
                 LockThreads.DEADLINES);
     }
 
-    /** Stops the renewals and reports the loss. Does not revoke the lease, because the owner may still be stopping its work. */
+    /**
+     * Stops the renewals and reports the loss. Does not revoke the lease, because the owner may still be stopping its
+     * work.
+     */
     void lose(Throwable reason) {
         end.complete(new End(LockThreads.asDatastoreException(reason), true));
     }
@@ -166,8 +169,8 @@ public final class RenewingLease implements AutoCloseable {
     }
 
     /**
-     * Stops the renewals and revokes the lease, which deletes its keys. Blocks for at most the request timeout, and not at
-     * all if the lease is lost. If the revocation fails, the lease expires after its TTL. Idempotent.
+     * Stops the renewals and revokes the lease, which deletes its keys. Blocks for at most the request timeout, and not
+     * at all if the lease is lost. If the revocation fails, the lease expires after its TTL. Idempotent.
      */
     @Override
     public void close() {

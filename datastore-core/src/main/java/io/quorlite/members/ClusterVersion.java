@@ -68,8 +68,8 @@ public final class ClusterVersion {
 
     /**
      * Catches up with the leader if necessary, and completes with whether the cluster version is at least
-     * {@code major.minor}. A new cluster has no version until a quorum of its initial members has reported their releases, so
-     * the future waits for those reports. If the wait takes too long, the future fails with a retryable
+     * {@code major.minor}. A new cluster has no version until a quorum of its initial members has reported their
+     * releases, so the future waits for those reports. If the wait takes too long, the future fails with a retryable
      * {@code TIMEOUT}.
      */
     public CompletableFuture<Boolean> reaches(int major, int minor) {

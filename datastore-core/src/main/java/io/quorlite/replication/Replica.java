@@ -32,8 +32,8 @@ public interface Replica {
     default void logBegins(long index) {}
 
     /**
-     * Applies committed entries in order. Entries at or below {@link #completeIndex()} may come again after a restart or
-     * an installed snapshot and must be skipped.
+     * Applies committed entries in order. Entries at or below {@link #completeIndex()} may come again after a restart
+     * or an installed snapshot and must be skipped.
      */
     void apply(List<CommittedEntry> entries);
 

@@ -53,7 +53,9 @@ public interface Replication extends AutoCloseable {
     /** Returns this member's current Raft status. */
     ReplicationStatus status();
 
-    /** Returns whether {@link #status} would report this member as the leader. Cheap enough to call for every request. */
+    /**
+     * Returns whether {@link #status} would report this member as the leader. Cheap enough to call for every request.
+     */
     default boolean isLeader() {
         return status().isLeader();
     }
@@ -98,16 +100,16 @@ public interface Replication extends AutoCloseable {
     }
 
     /**
-     * Returns whether this member's fsyncs and round trips take a millisecond or less. A proposal then loses little time
-     * if it waits for an earlier one to commit. Does not block.
+     * Returns whether this member's fsyncs and round trips take a millisecond or less. A proposal then loses little
+     * time if it waits for an earlier one to commit. Does not block.
      */
     default boolean commitsQuickly() {
         return false;
     }
 
     /**
-     * Sets the source of this member's status on a topic, which other members fetch with {@link #statusOf}. The application
-     * chooses the topics and the format.
+     * Sets the source of this member's status on a topic, which other members fetch with {@link #statusOf}. The
+     * application chooses the topics and the format.
      *
      * @param status called on a network thread, so it must not block
      */
@@ -115,7 +117,8 @@ public interface Replication extends AutoCloseable {
 
     /**
      * Fetches the status that another member {@linkplain #publishStatus publishes}. The result is empty if that member
-     * publishes none on that topic. The future fails if that member is unreachable, or does not respond within two seconds.
+     * publishes none on that topic. The future fails if that member is unreachable, or does not respond within two
+     * seconds.
      */
     default CompletableFuture<byte[]> statusOf(long memberId, String topic) {
         return CompletableFuture.completedFuture(new byte[0]);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param wish the role that an operator assigned (pinned); null if the role is chosen automatically
  * @param leader whether the member is the leader
  * @param online whether the member has recently responded to the leader
- * @param caughtUp whether its lag is small enough that it would not delay commits as a voter; false for a
- *     voter whose disk or apply thread is stalled
+ * @param caughtUp whether its lag is small enough that it would not delay commits as a voter; false for a voter whose
+ *     disk or apply thread is stalled
  * @param joining whether it has not yet been assigned its first role
  * @param draining whether it should give up its vote and leadership as soon as that is safe
  * @param failureDomain its failure domain, such as a rack or zone; empty if unknown

@@ -181,7 +181,10 @@ class MixedSqliteVersionsTest {
         });
     }
 
-    /** Opens member 0 on this JVM's class path with sqlite-jdbc replaced. The class loader stays open, because static threads of the member's classes outlive the member. */
+    /**
+     * Opens member 0 on this JVM's class path with sqlite-jdbc replaced. The class loader stays open, because static
+     * threads of the member's classes outlive the member.
+     */
     private Peer onOldestSqlite(List<Integer> ports) throws Exception {
         assertThat(OLDEST_JAR).exists();
         List<URL> urls = new ArrayList<>(List.of(OLDEST_JAR.toUri().toURL()));

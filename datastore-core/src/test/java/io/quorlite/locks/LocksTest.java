@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the API on a single-node cluster. {@code FencingTest}, in the test kit's module, adds partitions and pauses. */
+/**
+ * Tests the API on a single-node cluster. {@code FencingTest}, in the test kit's module, adds partitions and pauses.
+ */
 @Timeout(60)
 @RealTime
 class LocksTest {

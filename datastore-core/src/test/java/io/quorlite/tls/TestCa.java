@@ -60,7 +60,9 @@ public final class TestCa {
         return new Pair(own.getPrivate(), certify(new X500Name(subject(memberId)), own, from, to, false));
     }
 
-    /** Issues a certificate, and writes {@code ca.crt}, {@code NAME.crt} and {@code NAME.key} into {@code directory}. */
+    /**
+     * Issues a certificate, and writes {@code ca.crt}, {@code NAME.crt} and {@code NAME.key} into {@code directory}.
+     */
     public void writePem(Path directory, String member) throws Exception {
         Pair pair = issue(SERIALS.get());
         writePem(directory.resolve("ca.crt"), "CERTIFICATE", certificate.getEncoded());

@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription to the changes of an SQL database, on a connection of its own. Changes between two calls of {@link #next} are merged, and never missed. One thread
- * at a time may call {@code next}; any thread may call {@link #close}.
+ * A subscription to the changes of an SQL database, on a connection of its own. Changes between two calls of
+ * {@link #next} are merged, and never missed. One thread at a time may call {@code next}; any thread may call
+ * {@link #close}.
  */
 public final class ChangeListener implements AutoCloseable {
     /** The time after which a member that does not respond to a poll is given up. */
@@ -35,11 +36,13 @@ public final class ChangeListener implements AutoCloseable {
     }
 
     /**
-     * Waits for the next notification. The first one, and the first after an exception, arrives at once and says that anything may have changed.
+     * Waits for the next notification. The first one, and the first after an exception, arrives at once and says that
+     * anything may have changed.
      *
      * @return null if nothing has changed within {@code timeout}
-     * @throws SQLException if the listener is closed, its permission is revoked, the database was dropped or replaced, or the member is unreachable or has no
-     *     quorum. The next call connects again, but does not recreate a dropped database
+     * @throws SQLException if the listener is closed, its permission is revoked, the database was dropped or replaced,
+     *     or the member is unreachable or has no quorum. The next call connects again, but does not recreate a dropped
+     *     database
      */
     public @Nullable ChangeNotification next(Duration timeout) throws SQLException {
         long startNanos = System.nanoTime();

@@ -78,7 +78,8 @@ public final class QuorliteDataSource implements DataSource {
     }
 
     /**
-     * Returns a listener for the changes of these tables or views, or of the whole database if none is named. Does not connect. The member must run release 0.5 or later.
+     * Returns a listener for the changes of these tables or views, or of the whole database if none is named. Does not
+     * connect. The member must run release 0.5 or later.
      *
      * @throws IllegalArgumentException if the names exceed 16,384 characters together
      */

@@ -62,7 +62,10 @@ class FencingTest {
         PARTITION_AND_PAUSE
     }
 
-    /** One acquisition of the lock. The holder's thread stops between its check and its write while {@code resumed} is pending. */
+    /**
+     * One acquisition of the lock. The holder's thread stops between its check and its write while {@code resumed} is
+     * pending.
+     */
     private static final class Holder {
         final TestMember member;
         final FencedLock lock;
@@ -84,7 +87,10 @@ class FencingTest {
     private final AtomicLong writes = new AtomicLong();
     private final AtomicBoolean running = new AtomicBoolean(true);
 
-    /** Every holder also writes without the guard. Those writes show that the faults and the check expose former holders. */
+    /**
+     * Every holder also writes without the guard. Those writes show that the faults and the check expose former
+     * holders.
+     */
     @Test
     void guardedWriteIsNeverAcceptedFromAFormerHolder() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -188,7 +194,10 @@ class FencingTest {
         }
     }
 
-    /** Waits for a holder that has written and has a token above {@code token}. Does not call the lock, which would check its clock. */
+    /**
+     * Waits for a holder that has written and has a token above {@code token}. Does not call the lock, which would
+     * check its clock.
+     */
     private Holder awaitHolderAfter(long token) {
         List<Holder> found = new ArrayList<>();
         await(

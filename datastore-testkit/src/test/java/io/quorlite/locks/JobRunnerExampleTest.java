@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Creates the certificates as the manual does, runs its example in three JVMs, and pauses and kills the elected instance. */
+/**
+ * Creates the certificates as the manual does, runs its example in three JVMs, and pauses and kills the elected
+ * instance.
+ */
 @Full
 @RealTime
 @Timeout(400)

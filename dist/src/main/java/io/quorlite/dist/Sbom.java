@@ -96,7 +96,9 @@ final class Sbom {
         component.add("hashes", hashes);
     }
 
-    /** Removes the addresses of the registries to which the dependencies were uploaded. Scanners use the package URL. */
+    /**
+     * Removes the addresses of the registries to which the dependencies were uploaded. Scanners use the package URL.
+     */
     private void removeRegistries() {
         for (JsonElement component : components) {
             JsonArray references = component.getAsJsonObject().getAsJsonArray("externalReferences");
@@ -109,7 +111,9 @@ final class Sbom {
         }
     }
 
-    /** Corrects JLine's license. Its POM says "The BSD License", which the Maven plugin takes for the four-clause one. */
+    /**
+     * Corrects JLine's license. Its POM says "The BSD License", which the Maven plugin takes for the four-clause one.
+     */
     private void correctLicenses() {
         for (String name : List.of("jline-reader", "jline-terminal")) {
             named(name).add("licenses", library(name, "", "BSD-3-Clause").get("licenses"));

@@ -110,7 +110,8 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Returns how often clients have met each limit, for Quorlite's own node agent. This method is not API, because it returns an internal type.
+     * Returns how often clients have met each limit, for Quorlite's own node agent. This method is not API, because it
+     * returns an internal type.
      *
      * @hidden
      */

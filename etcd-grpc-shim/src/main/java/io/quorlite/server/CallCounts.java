@@ -175,7 +175,9 @@ public final class CallCounts extends ServerStreamTracer.Factory {
             method.handling.add(System.nanoTime() - begunNanos);
         }
 
-        /** Returns CANCELLED for a client that disconnected, as etcd does. etcd's alerts count UNAVAILABLE as a failure. */
+        /**
+         * Returns CANCELLED for a client that disconnected, as etcd does. etcd's alerts count UNAVAILABLE as a failure.
+         */
         private static Status.Code code(Status status) {
             boolean disconnected = status.getCode() == Status.Code.UNAVAILABLE
                     && (status.getCause() instanceof IOException

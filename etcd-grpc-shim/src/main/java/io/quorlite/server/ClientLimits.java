@@ -10,8 +10,8 @@ import io.quorlite.server.internal.metrics.Descriptors;
  * descriptors that the store needs. The defaults are derived from the process's heap, direct memory and file descriptor
  * limit; see {@code docs/reference/limits.md}. All values must be positive.
  *
- * @param connectionsMax the limit of open connections, of which up to 256 each are reserved for TCP and for Unix sockets;
- *     further connections wait in the kernel's backlog
+ * @param connectionsMax the limit of open connections, of which up to 256 each are reserved for TCP and for Unix
+ *     sockets; further connections wait in the kernel's backlog
  * @param streamsMax the limit of open streams, such as watches and keep-alives; further streams are rejected
  * @param answerBytesMax the memory in bytes for responses that clients have not read yet and for range responses that
  *     are being encoded; above this limit, new range requests wait, and clients that have stopped reading are

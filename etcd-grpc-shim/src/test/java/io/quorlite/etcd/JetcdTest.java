@@ -219,8 +219,7 @@ class JetcdTest {
         }
     }
 
-    /**
-     * A password change invalidates the token, but not the existing watches. */
+    /** A password change invalidates the token, but not the existing watches. */
     @Test
     @Full
     void watchContinuesAfterPasswordChange() throws Exception {

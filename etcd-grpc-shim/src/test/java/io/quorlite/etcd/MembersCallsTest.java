@@ -195,7 +195,9 @@ class MembersCallsTest {
                 .hasMessage("NOT_FOUND: etcdserver: member not found");
     }
 
-    /** Retries while the leader rejects the target, as it does if the target's last response is an election timeout old. */
+    /**
+     * Retries while the leader rejects the target, as it does if the target's last response is an election timeout old.
+     */
     private static void moveLeader(Served leader, long target) throws Exception {
         await(() -> {
             try {

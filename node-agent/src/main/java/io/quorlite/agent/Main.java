@@ -10,7 +10,10 @@ import java.util.List;
 public final class Main {
     private Main() {}
 
-    /** Runs the command that {@code arguments} name and exits with its {@link io.quorlite.node.internal.support.error.ExitCode}. */
+    /**
+     * Runs the command that {@code arguments} name and exits with its
+     * {@link io.quorlite.node.internal.support.error.ExitCode}.
+     */
     public static void main(String[] arguments) {
         if (arguments.length > 0 && arguments[0].equals("etcd")) {
             List<String> flags = List.of(arguments).subList(1, arguments.length);

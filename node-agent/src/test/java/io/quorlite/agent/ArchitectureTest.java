@@ -27,7 +27,11 @@ import org.jspecify.annotations.NullMarked;
         packages = {"io.quorlite.agent", "io.quorlite.node"},
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 class ArchitectureTest {
-    /** The packages that each package may import, besides {@code support.error}, {@code support.progress} and {@code support.records}. A name includes its subpackages in both modules, and {@code node} also stands for the library's {@code runtime} and {@code setup}. */
+    /**
+     * The packages that each package may import, besides {@code support.error}, {@code support.progress} and
+     * {@code support.records}. A name includes its subpackages in both modules, and {@code node} also stands for the
+     * library's {@code runtime} and {@code setup}.
+     */
     private static final String IMPORTS = """
             admin:              cluster.join cluster.pki cluster.settings cluster.token data.backup host.config observe.activity observe.tracing support.http support.kubernetes
             cluster.join:       cluster.pki cluster.token host.config support.http
@@ -126,7 +130,10 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("org.slf4j..");
 
-    /** {@code Output} accepts only records, so a command could print untyped JSON only through Gson or an untyped component. */
+    /**
+     * {@code Output} accepts only records, so a command could print untyped JSON only through Gson or an untyped
+     * component.
+     */
     @ArchTest
     static final ArchRule onlyOutputUsesGson = noClasses()
             .that()

@@ -36,7 +36,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that runs inside this application: a {@link Datastore} with mutual TLS, join tokens, automatic voter selection, compaction, backups, and the admin API that the {@code quorlite} command uses.
+ * A node that runs inside this application: a {@link Datastore} with mutual TLS, join tokens, automatic voter
+ * selection, compaction, backups, and the admin API that the {@code quorlite} command uses.
  *
  * <pre>{@code
  * try (QuorliteNode node = QuorliteNode.builder(dir).advertise("10.0.0.2").join(token).start()) {
@@ -72,8 +73,8 @@ public final class QuorliteNode implements AutoCloseable {
     }
 
     /**
-     * Returns a builder of a single node for tests. The node needs no fixed port, and opens none on Linux. {@link #close} deletes its data. It never joins a cluster,
-     * and ignores the settings for addresses and backups.
+     * Returns a builder of a single node for tests. The node needs no fixed port, and opens none on Linux.
+     * {@link #close} deletes its data. It never joins a cluster, and ignores the settings for addresses and backups.
      */
     public static Builder temporary() {
         Path directory = Path.of(System.getProperty("java.io.tmpdir"), "quorlite-" + UUID.randomUUID());
@@ -109,7 +110,8 @@ public final class QuorliteNode implements AutoCloseable {
     }
 
     /**
-     * Creates a token for {@link Builder#join}, as {@code quorlite add-node} does. Keep the token secret: a node that joins has all data. Blocks.
+     * Creates a token for {@link Builder#join}, as {@code quorlite add-node} does. Keep the token secret: a node that
+     * joins has all data. Blocks.
      *
      * @param uses the number of nodes that may join with the token
      * @throws IOException if the cluster has no quorum
@@ -129,14 +131,20 @@ public final class QuorliteNode implements AutoCloseable {
         }
     }
 
-    /** Returns a future that completes after the node has released its directory and ports: with null after {@link #close}, or with the error that stopped the node, such as its removal from the cluster. */
+    /**
+     * Returns a future that completes after the node has released its directory and ports: with null after
+     * {@link #close}, or with the error that stopped the node, such as its removal from the cluster.
+     */
     public CompletableFuture<Void> terminated() {
         return stopped.thenCompose(failure -> failure == null
                 ? CompletableFuture.<Void>completedFuture(null)
                 : CompletableFuture.<Void>failedFuture(failure));
     }
 
-    /** Transfers this node's leadership and vote if another node can take them, uploads the last changes to the continuous backup, and stops the node. Blocks, even if interrupted. Idempotent. */
+    /**
+     * Transfers this node's leadership and vote if another node can take them, uploads the last changes to the
+     * continuous backup, and stops the node. Blocks, even if interrupted. Idempotent.
+     */
     @Override
     public void close() {
         stop(null, true);
@@ -170,7 +178,9 @@ public final class QuorliteNode implements AutoCloseable {
         return new IOException(error.text(), error);
     }
 
-    /** The settings of a node. A first start needs {@link #init}, {@link #join} or {@link #replicas}. Not thread-safe. */
+    /**
+     * The settings of a node. A first start needs {@link #init}, {@link #join} or {@link #replicas}. Not thread-safe.
+     */
     public static final class Builder {
         private final DataFolder folder;
         private final boolean temporary;
@@ -186,28 +196,39 @@ public final class QuorliteNode implements AutoCloseable {
             this.folder = folder;
         }
 
-        /** Sets the node's name, which is unique in the cluster and cannot change. Default: the host name, or {@code n2} for the address 127.0.0.2. */
+        /**
+         * Sets the node's name, which is unique in the cluster and cannot change. Default: the host name, or {@code n2}
+         * for the address 127.0.0.2.
+         */
         public Builder name(String name) {
             return set("name", name);
         }
 
-        /** Sets the IP address or host name at which other nodes reach this node, on the ports 2380 and 2382 by default. Default: 127.0.0.1. */
+        /**
+         * Sets the IP address or host name at which other nodes reach this node, on the ports 2380 and 2382 by default.
+         * Default: 127.0.0.1.
+         */
         public Builder advertise(String host) {
             return set("advertise.host", host);
         }
 
-        /** Creates a new cluster if the directory has no node. Use it for one node, and only for its first deployment: after the loss of its directory, that node would create a second, empty cluster. */
+        /**
+         * Creates a new cluster if the directory has no node. Use it for one node, and only for its first deployment:
+         * after the loss of its directory, that node would create a second, empty cluster.
+         */
         public Builder init() {
             init = true;
             return this;
         }
 
         /**
-         * Makes this one of several identical instances that form and heal their cluster automatically, like the pods of a StatefulSet. Their advertised
-         * hosts differ only in the ordinal, as in {@code shop-0.shop}, and they have the same ports. They also listen on the admin port plus 2.
+         * Makes this one of several identical instances that form and heal their cluster automatically, like the pods
+         * of a StatefulSet. Their advertised hosts differ only in the ordinal, as in {@code shop-0.shop}, and they have
+         * the same ports. They also listen on the admin port plus 2.
          *
-         * <p>{@link #start} waits, without a time limit, until an instance without data has joined. The first instance founds the cluster only after all others
-         * have reported that they are empty, and restores the continuous backup if there is one.
+         * <p>{@link #start} waits, without a time limit, until an instance without data has joined. The first instance
+         * founds the cluster only after all others have reported that they are empty, and restores the continuous
+         * backup if there is one.
          *
          * @param count the number of instances, from 1 to 7
          * @param secret at least 32 random characters. Any process that has the secret can join, and so read all data
@@ -224,7 +245,8 @@ public final class QuorliteNode implements AutoCloseable {
         }
 
         /**
-         * Joins the cluster that issued {@code token} if the directory has no node. A later start only checks that the token belongs to the node's cluster.
+         * Joins the cluster that issued {@code token} if the directory has no node. A later start only checks that the
+         * token belongs to the node's cluster.
          *
          * @throws IllegalArgumentException if the token is malformed
          */
@@ -238,7 +260,8 @@ public final class QuorliteNode implements AutoCloseable {
         }
 
         /**
-         * Sets a key of the node's configuration, such as {@code backup.continuous.target}, and overrides the configuration files. The etcd and JDBC port is closed unless {@code listen.client} is set.
+         * Sets a key of the node's configuration, such as {@code backup.continuous.target}, and overrides the
+         * configuration files. The etcd and JDBC port is closed unless {@code listen.client} is set.
          *
          * @throws IllegalArgumentException if the key is unknown, or does not apply to an embedded node
          */

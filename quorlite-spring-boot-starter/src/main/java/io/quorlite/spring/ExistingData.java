@@ -27,8 +27,8 @@ import org.springframework.core.type.MethodMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * The guard that keeps an application on its data in Quorlite although it configures another data source, which release 0.5 ignored. This is no
- * bean condition, because only a running node knows what its cluster holds.
+ * The guard that keeps an application on its data in Quorlite although it configures another data source, which release
+ * 0.5 ignored. This is no bean condition, because only a running node knows what its cluster holds.
  */
 record ExistingData(ConfigurableListableBeanFactory beans) implements InstantiationAwareBeanPostProcessor {
     private static final Logger LOG = Loggers.getLogger(ExistingData.class);
@@ -61,7 +61,10 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
         return method == null ? "" : method.getDeclaringClassName();
     }
 
-    /** Creates the guard, and lets beans inject a kept data source as a {@link QuorliteDataSource}, although Spring Boot declares the class of a pool. */
+    /**
+     * Creates the guard, and lets beans inject a kept data source as a {@link QuorliteDataSource}, although Spring Boot
+     * declares the class of a pool.
+     */
     static ExistingData register(ConfigurableListableBeanFactory beans) {
         // Spring ignores a result of another class. A bean that Spring finds by its type must not be offered twice.
         ObjectFactory<Object> kept =

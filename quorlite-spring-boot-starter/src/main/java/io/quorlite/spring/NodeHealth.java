@@ -13,7 +13,10 @@ import java.util.concurrent.TimeoutException;
 record NodeHealth(String status, Map<String, ?> details) {
     private static final long TIMEOUT_SECONDS = 2;
 
-    /** Checks whether a linearizable read succeeds. An alarm is only a detail, because it would take all instances out of service at once. */
+    /**
+     * Checks whether a linearizable read succeeds. An alarm is only a detail, because it would take all instances out
+     * of service at once.
+     */
     static NodeHealth of(Datastore store) {
         try {
             var unused = store.checkLinearizable()

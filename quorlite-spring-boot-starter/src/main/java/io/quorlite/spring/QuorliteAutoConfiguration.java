@@ -27,7 +27,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
-/** The beans of an embedded node. Beans of the type {@code Consumer<QuorliteNode.Builder>} can add settings and SQL functions. */
+/**
+ * The beans of an embedded node. Beans of the type {@code Consumer<QuorliteNode.Builder>} can add settings and SQL
+ * functions.
+ */
 @AutoConfiguration(
         beforeName = {
             "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",

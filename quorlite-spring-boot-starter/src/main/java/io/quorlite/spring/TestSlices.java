@@ -11,7 +11,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** The auto-configuration for {@code AutoConfigureTestDatabase}, which test slices include. It makes a temporary node the test database. */
+/**
+ * The auto-configuration for {@code AutoConfigureTestDatabase}, which test slices include. It makes a temporary node
+ * the test database.
+ */
 @AutoConfiguration(
         after = QuorliteAutoConfiguration.class,
         beforeName = {

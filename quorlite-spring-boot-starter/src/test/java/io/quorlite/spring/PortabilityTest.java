@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the features that replace, delete or sync open files. The workflow runs this module's tests on Windows and macOS too. */
+/**
+ * Uses the features that replace, delete or sync open files. The workflow runs this module's tests on Windows and macOS
+ * too.
+ */
 @Full
 @RealTime
 @Timeout(600)

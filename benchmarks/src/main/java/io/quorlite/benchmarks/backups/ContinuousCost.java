@@ -20,7 +20,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures the write throughput that an encrypted continuous backup costs, and the time and memory of a restore from it. */
+/**
+ * Measures the write throughput that an encrypted continuous backup costs, and the time and memory of a restore from
+ * it.
+ */
 @Command(
         name = "continuous-backup",
         mixinStandardHelpOptions = true,

@@ -12,8 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code leader-kill} benchmark: measures the pause and the failed writes after a loss of the leader, for three-member
- * Quorlite and etcd clusters with default timeouts.
+ * The {@code leader-kill} benchmark: measures the pause and the failed writes after a loss of the leader, for
+ * three-member Quorlite and etcd clusters with default timeouts.
  */
 @Command(
         name = "leader-kill",

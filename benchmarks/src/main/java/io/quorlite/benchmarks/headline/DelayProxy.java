@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A TCP proxy on loopback that delays both directions. Like a real link, it carries many messages at once, so the
- * delay does not limit throughput. It uses epoll, because the timers of Java's selector are too coarse.
+ * A TCP proxy on loopback that delays both directions. Like a real link, it carries many messages at once, so the delay
+ * does not limit throughput. It uses epoll, because the timers of Java's selector are too coarse.
  */
 final class DelayProxy implements AutoCloseable {
     private static final String HOST = "127.0.0.1";

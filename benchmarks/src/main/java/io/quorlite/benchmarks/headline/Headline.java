@@ -121,7 +121,9 @@ public final class Headline {
         void take(C cluster) throws IOException, InterruptedException;
     }
 
-    /** Closes the cluster also after Ctrl-C, which does not reach the nodes that init and join start in the background. */
+    /**
+     * Closes the cluster also after Ctrl-C, which does not reach the nodes that init and join start in the background.
+     */
     private static <C extends Servers> void measure(C cluster, ClusterMeasurement<C> measurement)
             throws IOException, InterruptedException {
         CountDownLatch closed = new CountDownLatch(1);

@@ -4,8 +4,8 @@ import java.sql.SQLException;
 
 /**
  * A benchmark connection with the same interface for all systems under test. Parameters are {@code Long} or
- * {@code String} values. A failure with SQLState {@link #RETRYABLE} changed nothing and may be retried; one whose SQLState
- * starts with {@link #BROKEN} requires a new connection. Not thread-safe.
+ * {@code String} values. A failure with SQLState {@link #RETRYABLE} changed nothing and may be retried; one whose
+ * SQLState starts with {@link #BROKEN} requires a new connection. Not thread-safe.
  */
 interface BenchmarkConnection extends AutoCloseable {
     String RETRYABLE = "40001";

@@ -13,8 +13,8 @@ enum ClientPlacement {
      */
     ALL,
     /**
-     * Clients use stale reads, which a member serves without a quorum. Remote clients connect to the leader, as dqlite's
-     * do; embedded clients use a follower.
+     * Clients use stale reads, which a member serves without a quorum. Remote clients connect to the leader, as
+     * dqlite's do; embedded clients use a follower.
      */
     STALE
 }

@@ -17,7 +17,10 @@ import java.net.Socket;
 import java.sql.SQLException;
 import java.util.StringJoiner;
 
-/** A benchmark client for SQL over HTTP, with one HTTP/1.1 connection. It supports only responses that are small enough not to be chunked. */
+/**
+ * A benchmark client for SQL over HTTP, with one HTTP/1.1 connection. It supports only responses that are small enough
+ * not to be chunked.
+ */
 final class HranaClient implements BenchmarkConnection {
     private static final String LENGTH = "content-length:";
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -28,7 +31,10 @@ final class HranaClient implements BenchmarkConnection {
     private JsonElement baton = JsonNull.INSTANCE;
     private boolean inTransaction;
 
-    /** @param keepsStream false to open a stream for each statement outside a transaction, as libSQL's JavaScript and Go clients do */
+    /**
+     * @param keepsStream false to open a stream for each statement outside a transaction, as libSQL's JavaScript and Go
+     *     clients do
+     */
     HranaClient(int port, boolean keepsStream) throws IOException {
         this.keepsStream = keepsStream;
         socket = new Socket(InetAddress.getLoopbackAddress(), port);

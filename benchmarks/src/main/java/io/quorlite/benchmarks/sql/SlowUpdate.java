@@ -15,8 +15,9 @@ import java.util.concurrent.Future;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures how much a long SQL {@code UPDATE} raises the p99 latency of key puts on the same members, while it runs on the leader. As a control, plain SQLite runs the same statement in this process
- * during the same put load, which shows the effect of CPU contention alone.
+ * Measures how much a long SQL {@code UPDATE} raises the p99 latency of key puts on the same members, while it runs on
+ * the leader. As a control, plain SQLite runs the same statement in this process during the same put load, which shows
+ * the effect of CPU contention alone.
  */
 final class SlowUpdate {
     private static final int PUTS_PER_SECOND = 200;

@@ -55,7 +55,10 @@ interface SqlWork {
         client.commit();
     }
 
-    /** Runs three statements like {@link #transfer}, but the second is a query. Such a transaction cannot follow others in a commit group. */
+    /**
+     * Runs three statements like {@link #transfer}, but the second is a query. Such a transaction cannot follow others
+     * in a commit group.
+     */
     static void queryAfterWrite(BenchmarkConnection client, long number) throws SQLException {
         client.begin();
         client.update("UPDATE account SET balance = balance - 1 WHERE id = ?", account(number));

@@ -16,8 +16,8 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "io.quorlite.remote", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     /**
-     * The client runs in users' applications, so it must not pull in the datastore, SQLite, or a library whose
-     * version conflicts with theirs.
+     * The client runs in users' applications, so it must not pull in the datastore, SQLite, or a library whose version
+     * conflicts with theirs.
      */
     @ArchTest
     static final ArchRule dependsOnlyOnSessionsAndTheJdk = classes()

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A user as stored in the cluster metadata.
  *
- * @param created the auth revision at which the user was created; 0 (unknown) after a release before 0.6 wrote the record
+ * @param created the auth revision at which the user was created; 0 (unknown) after a release before 0.6 wrote the
+ *     record
  * @param changed the auth revision at which the user was created or the password was last set
  * @param password the password hash, in a format that is opaque here; null for a user that authenticates only with a
  *     certificate

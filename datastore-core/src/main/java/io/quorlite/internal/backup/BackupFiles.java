@@ -134,7 +134,8 @@ public final class BackupFiles {
     }
 
     /**
-     * Reads the metadata of a plain, compressed or encrypted backup. Fast: it checks only that the file is not truncated.
+     * Reads the metadata of a plain, compressed or encrypted backup. Fast: it checks only that the file is not
+     * truncated.
      *
      * @throws DamagedBackupException if the file is not a backup, or is truncated
      */

@@ -9,8 +9,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Decrypts the chunks of one file, in order, with AES-256-GCM. Each file has its own key, so the chunk
- * number is enough to make the nonce unique. Not thread-safe.
+ * Decrypts the chunks of one file, in order, with AES-256-GCM. Each file has its own key, so the chunk number is enough
+ * to make the nonce unique. Not thread-safe.
  */
 final class ChunkCipher {
     static final int TAG_BYTES = 16;

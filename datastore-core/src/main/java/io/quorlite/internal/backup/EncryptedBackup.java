@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * Decrypts the backups that release 0.2 encrypted; later releases write a {@link PackedHeader} instead. Such a backup starts with a plain-text header
- * ({@link EncryptionHeader}), followed by the backup in chunks. Each chunk is encrypted separately and authenticated
- * together with its position, a last-chunk flag and the header. Stateless.
+ * Decrypts the backups that release 0.2 encrypted; later releases write a {@link PackedHeader} instead. Such a backup
+ * starts with a plain-text header ({@link EncryptionHeader}), followed by the backup in chunks. Each chunk is encrypted
+ * separately and authenticated together with its position, a last-chunk flag and the header. Stateless.
  */
 public final class EncryptedBackup {
     /** The plaintext size of a chunk. A whole chunk is held in memory. */

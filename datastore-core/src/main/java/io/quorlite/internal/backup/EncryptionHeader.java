@@ -12,10 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The plain-text header of a backup that release 0.2 encrypted: lines with a name and a value, terminated by an empty line. It holds
- * the backup's metadata and the key derivation parameters. PBKDF2 with HMAC-SHA-256 yields 64 bytes, of which the first
- * half is the key. The header stores the SHA-256 of the second half and the SHA-256 of its own lines, so that a wrong
- * passphrase can be distinguished from corruption.
+ * The plain-text header of a backup that release 0.2 encrypted: lines with a name and a value, terminated by an empty
+ * line. It holds the backup's metadata and the key derivation parameters. PBKDF2 with HMAC-SHA-256 yields 64 bytes, of
+ * which the first half is the key. The header stores the SHA-256 of the second half and the SHA-256 of its own lines,
+ * so that a wrong passphrase can be distinguished from corruption.
  *
  * @param length the size of the unencrypted backup in bytes
  * @param iterations the PBKDF2 iteration count

@@ -24,9 +24,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Converts between backups and etcd snapshot files, which {@code etcdctl snapshot save} writes and
- * {@code etcdutl snapshot restore} reads. Converts keys, their history since the last compaction, leases, users and
- * roles. The file name has no significance. Stateless.
+ * Converts between backups and etcd snapshot files, which {@code etcdctl snapshot save} writes and {@code etcdutl
+ * snapshot restore} reads. Converts keys, their history since the last compaction, leases, users and roles. The file
+ * name has no significance. Stateless.
  */
 public final class EtcdSnapshot {
     /**

@@ -1,6 +1,6 @@
 /**
- * Writes, verifies, encrypts and restores backup files. A backup is a single SQLite database file with its own
- * metadata and a checksum. Start with {@link io.quorlite.internal.backup.BackupFiles}.
+ * Writes, verifies, encrypts and restores backup files. A backup is a single SQLite database file with its own metadata
+ * and a checksum. Start with {@link io.quorlite.internal.backup.BackupFiles}.
  */
 @NullMarked
 package io.quorlite.internal.backup;

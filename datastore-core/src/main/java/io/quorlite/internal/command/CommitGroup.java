@@ -3,8 +3,9 @@ package io.quorlite.internal.command;
 import java.util.List;
 
 /**
- * A commit group in the form of statements, which every member executes. Only clusters of version 0.2 use this form; see {@link PageChunk}. {@code sequence} and {@code baseHash} identify the database state on which the leader ran them; on any
- * other state the group is a no-op.
+ * A commit group in the form of statements, which every member executes. Only clusters of version 0.2 use this form;
+ * see {@link PageChunk}. {@code sequence} and {@code baseHash} identify the database state on which the leader ran
+ * them; on any other state the group is a no-op.
  *
  * @param database the id of the database
  * @param sequence the previous commit group's sequence number plus one

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *     negative if the client issued the statement before its commit group began
  * @param countsChanges whether the number of changed rows is part of the result
  * @param clockFreeFunctions a bit mask of the SQL functions that must not read the current time in this statement
- * @param sessionState the values of {@code last_insert_rowid()} and {@code changes()} at the start of the statement; null if
- *     the statement does not use them
+ * @param sessionState the values of {@code last_insert_rowid()} and {@code changes()} at the start of the statement;
+ *     null if the statement does not use them
  * @param resultCode SQLite's result code, 0 on success. A failed statement may still have changed rows.
  */
 public record SqlStatement(

@@ -14,21 +14,31 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an application's callbacks in order on one thread. If a callback blocks, a new thread takes over the queue; a backlog alone never adds a thread. Thread-safe; {@link #execute} does not block.
+ * Runs an application's callbacks in order on one thread. If a callback blocks, a new thread takes over the queue; a
+ * backlog alone never adds a thread. Thread-safe; {@link #execute} does not block.
  *
- * <p>The queue holds at most one task for each call that the application has in flight, and for each of its watch streams.
+ * <p>The queue holds at most one task for each call that the application has in flight, and for each of its watch
+ * streams.
  */
 final class CallbackQueue implements Executor {
     /** The time that a task waits for blocked callbacks before it may overtake them. */
     private static final long OVERDUE_MILLIS = 100;
 
-    /** The time after which a callback that computes counts as blocked, because it may be spinning until a later callback has run. */
+    /**
+     * The time after which a callback that computes counts as blocked, because it may be spinning until a later
+     * callback has run.
+     */
     private static final long SPIN_MILLIS = 5_000;
 
-    /** The consecutive checks that must find a callback blocked before it is overtaken. One check may hit a log write or a class load. */
+    /**
+     * The consecutive checks that must find a callback blocked before it is overtaken. One check may hit a log write or
+     * a class load.
+     */
     private static final int BLOCKED_CHECKS_MIN = 3;
 
-    /** The consecutive checks that must each find another callback waiting before such short waits count as blocking. */
+    /**
+     * The consecutive checks that must each find another callback waiting before such short waits count as blocking.
+     */
     private static final int WAITING_TASKS_MIN = 5;
 
     private static final long CHECK_MILLIS = 10;
@@ -56,7 +66,9 @@ final class CallbackQueue implements Executor {
     /** The one thread that takes tasks from the queue. A replaced thread ends after its current task. */
     private @Nullable Taker taker;
 
-    /** A clock that runs only while the taker is blocked. The checks advance it, so a pause of the JVM does not count. */
+    /**
+     * A clock that runs only while the taker is blocked. The checks advance it, so a pause of the JVM does not count.
+     */
     private long blockedMillis;
 
     private long waitingTasks; // the tasks that the checks found waiting since a check last found one running
@@ -166,7 +178,10 @@ final class CallbackQueue implements Executor {
         scheduleCheck();
     }
 
-    /** Returns whether a thread waits. A thread that waits for I/O is runnable, but in a native method outside the JDK's packages for computation. */
+    /**
+     * Returns whether a thread waits. A thread that waits for I/O is runnable, but in a native method outside the JDK's
+     * packages for computation.
+     */
     private static boolean isBlocked(Thread thread) {
         if (thread.getState() != Thread.State.RUNNABLE) {
             return true;

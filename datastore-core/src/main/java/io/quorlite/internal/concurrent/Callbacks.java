@@ -11,7 +11,10 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The place where a member's callers run their callbacks: on the member's own threads for Quorlite's servers, and on a {@link CallbackQueue} for applications. Thread-safe. */
+/**
+ * The place where a member's callers run their callbacks: on the member's own threads for Quorlite's servers, and on a
+ * {@link CallbackQueue} for applications. Thread-safe.
+ */
 public final class Callbacks {
     /** Runs callbacks on the member's own threads, so they must not block. */
     public static final Callbacks DIRECT = new Callbacks(null);

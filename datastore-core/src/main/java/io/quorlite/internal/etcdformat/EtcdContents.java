@@ -24,8 +24,8 @@ import java.util.Map;
  * @param compactedHash the SHA-256 of the key versions up to the compact revision. It is comparable between members
  *     only if both have {@code compactionFinished}
  * @param members the members in etcd's JSON format, without removed members
- * @param confState the Raft configuration in etcd's JSON format; empty if there is none. After
- *     {@code etcdutl snapshot restore}, it still describes the old cluster
+ * @param confState the Raft configuration in etcd's JSON format; empty if there is none. After {@code etcdutl snapshot
+ *     restore}, it still describes the old cluster
  * @param corruptAlarm whether etcd has raised the alarm CORRUPT for any member
  */
 public record EtcdContents(

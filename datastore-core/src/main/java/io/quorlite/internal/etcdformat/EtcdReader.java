@@ -49,8 +49,8 @@ public final class EtcdReader implements Closeable {
     }
 
     /**
-     * Opens the file {@code member/snap/db} of a stopped etcd. That file has no hash, and may lack committed entries
-     * of etcd's log.
+     * Opens the file {@code member/snap/db} of a stopped etcd. That file has no hash, and may lack committed entries of
+     * etcd's log.
      *
      * @throws DamagedBackupException if the database is corrupt
      */

@@ -15,8 +15,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Writes a store's data as a database that etcd 3.5 and newer accept. The database lists no members;
- * {@code etcdutl snapshot restore} adds new ones. Stateless.
+ * Writes a store's data as a database that etcd 3.5 and newer accept. The database lists no members; {@code etcdutl
+ * snapshot restore} adds new ones. Stateless.
  */
 public final class EtcdWriter {
     public static final String COMPACTION_BEGUN = "scheduledCompactRev";
@@ -68,9 +68,9 @@ public final class EtcdWriter {
     }
 
     /**
-     * Writes etcd's bucket {@code meta}: the applied index, term, compact revision and storage version. A compaction is always recorded
-     * as finished, because some etcd versions do not expect an unfinished compaction whose revision is higher than that
-     * of the last key change. The next compaction removes any superseded key versions that remain.
+     * Writes etcd's bucket {@code meta}: the applied index, term, compact revision and storage version. A compaction is
+     * always recorded as finished, because some etcd versions do not expect an unfinished compaction whose revision is
+     * higher than that of the last key change. The next compaction removes any superseded key versions that remain.
      */
     private static void meta(StorePosition position, BoltWriter database) throws IOException {
         put(database, "consistent_index", number(Math.max(1, position.appliedIndex())));

@@ -3,7 +3,10 @@ package io.quorlite.internal.etcdformat;
 import io.quorlite.sofajraft.protobuf.UnknownFieldSet;
 import io.quorlite.sofajraft.protobuf.UnsafeByteOperations;
 
-/** Builds one protobuf message, in the order of its field numbers. Omits fields that are 0 or empty, as Go's encoder does. */
+/**
+ * Builds one protobuf message, in the order of its field numbers. Omits fields that are 0 or empty, as Go's encoder
+ * does.
+ */
 final class ProtoWriter {
     private final UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder();
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Records a member's first fatal error and stops its components, so that the member cannot serve or replicate
- * wrong data. Thread-safe; the components are stopped on the thread that reports the error.
+ * Records a member's first fatal error and stops its components, so that the member cannot serve or replicate wrong
+ * data. Thread-safe; the components are stopped on the thread that reports the error.
  */
 public final class NodeFailure implements Consumer<Throwable> {
     private static final Logger log = Loggers.getLogger(NodeFailure.class);

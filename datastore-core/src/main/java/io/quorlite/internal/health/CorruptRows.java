@@ -11,8 +11,8 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import org.slf4j.Logger;
 
 /**
- * Tracks corrupt rows in a single-node cluster, which no other member can repair. Reads of those rows fail; all
- * other rows are still served, because each row has its own checksum. Thread-safe.
+ * Tracks corrupt rows in a single-node cluster, which no other member can repair. Reads of those rows fail; all other
+ * rows are still served, because each row has its own checksum. Thread-safe.
  */
 public final class CorruptRows {
     private static final Logger log = Loggers.getLogger(CorruptRows.class);

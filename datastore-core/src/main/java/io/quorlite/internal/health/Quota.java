@@ -20,8 +20,9 @@ public final class Quota {
     private volatile long rejectedGrowth;
 
     /**
-     * The data size in bytes at which the latest write was rejected, or {@link #NO_REJECTION} after a write was admitted
-     * or the alarm was disarmed. It keeps the alarm active after a write that exceeds the cap on {@code rejectedGrowth}.
+     * The data size in bytes at which the latest write was rejected, or {@link #NO_REJECTION} after a write was
+     * admitted or the alarm was disarmed. It keeps the alarm active after a write that exceeds the cap on
+     * {@code rejectedGrowth}.
      */
     private volatile long rejectedAt = NO_REJECTION;
 

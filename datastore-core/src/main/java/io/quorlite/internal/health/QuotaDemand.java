@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Computes what a transaction may add to each prefix that has a quota. Deletions neither add nor free anything. Pure. */
+/**
+ * Computes what a transaction may add to each prefix that has a quota. Deletions neither add nor free anything. Pure.
+ */
 final class QuotaDemand {
     private QuotaDemand() {}
 

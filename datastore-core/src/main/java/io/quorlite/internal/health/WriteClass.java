@@ -61,7 +61,9 @@ enum WriteClass {
                 : ORDINARY;
     }
 
-    /** Returns whether {@code txn} puts one key, and only if that key exists. kube-apiserver updates objects that way. */
+    /**
+     * Returns whether {@code txn} puts one key, and only if that key exists. kube-apiserver updates objects that way.
+     */
     static boolean isGuardedUpdate(Txn txn) {
         if (txn.compares().size() != 1
                 || txn.success().size() != 1

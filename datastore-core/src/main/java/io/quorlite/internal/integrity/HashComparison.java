@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * diverged. The package description gives the rules. Immutable.
  *
  * @param leader the leader's member id
- * @param reported the reported hashes by member id, including the leader's; a report stays valid when the member applies
- *     more entries
+ * @param reported the reported hashes by member id, including the leader's; a report stays valid when the member
+ *     applies more entries
  * @param voters the ids of all voters, whether or not they have reported
  */
 public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<Long> voters) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Builds the key index from the history rows without their values, and checks that each key's versions are
- * consistent. Single use.
+ * Builds the key index from the history rows without their values, and checks that each key's versions are consistent.
+ * Single use.
  */
 final class IndexLoader {
     private static final Logger log = Loggers.getLogger(IndexLoader.class);

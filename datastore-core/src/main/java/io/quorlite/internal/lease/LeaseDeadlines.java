@@ -223,8 +223,8 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * Returns the lease ids ordered by expiry, earliest first. Leases without a deadline come last and keep their order;
-     * on a follower, that is all leases.
+     * Returns the lease ids ordered by expiry, earliest first. Leases without a deadline come last and keep their
+     * order; on a follower, that is all leases.
      */
     public List<Long> byExpiry(List<Long> leaseIds) {
         record Expiry(long id, long millis) {}

@@ -44,12 +44,16 @@ public enum Feature {
         return version.compareTo(since()) >= 0;
     }
 
-    /** Returns whether all members support this feature, as far as this member has applied the log. Only reads a field. */
+    /**
+     * Returns whether all members support this feature, as far as this member has applied the log. Only reads a field.
+     */
     public boolean isEnabled(ClusterVersion cluster) {
         return cluster.isAtLeast(major, minor);
     }
 
-    /** Completes with whether all members support this feature. Catches up first; see {@link ClusterVersion#reaches}. */
+    /**
+     * Completes with whether all members support this feature. Catches up first; see {@link ClusterVersion#reaches}.
+     */
     public CompletableFuture<Boolean> check(ClusterVersion cluster) {
         return cluster.reaches(major, minor);
     }

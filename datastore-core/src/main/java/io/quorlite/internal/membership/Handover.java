@@ -42,7 +42,8 @@ public final class Handover {
     /**
      * Creates the shutdown handover of the member {@code name}.
      *
-     * @param automaticRoles whether automatic role management is enabled, so that the leader would promote a replacement
+     * @param automaticRoles whether automatic role management is enabled, so that the leader would promote a
+     *     replacement
      */
     public Handover(
             String name,

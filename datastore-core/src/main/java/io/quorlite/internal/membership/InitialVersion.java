@@ -28,9 +28,7 @@ final class InitialVersion {
      */
     private static final long UNREACHABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * How long the leader, after a quorum has reported, waits for a reachable initial member to report its release.
-     */
+    /** How long the leader, after a quorum has reported, waits for a reachable initial member to report its release. */
     private static final long REACHABLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Logger log = Loggers.getLogger(InitialVersion.class);

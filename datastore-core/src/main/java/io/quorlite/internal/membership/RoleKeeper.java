@@ -182,9 +182,7 @@ public final class RoleKeeper {
         }
     }
 
-    /**
-     * Starts the next role change and returns its future, or returns null if none is needed now.
-     */
+    /** Starts the next role change and returns its future, or returns null if none is needed now. */
     private @Nullable CompletableFuture<?> next(RoleTargets targets) {
         List<RoleMember> members = RolePlanner.withPreference(
                 view.members().stream().map(this::adjustedForPlanning).toList(), attributes::rankOf);

@@ -4,8 +4,9 @@ import io.quorlite.replication.Member;
 import java.util.List;
 
 /**
- * The lease that {@code node-agent upgrade} holds while it upgrades or rolls back a node. The lease's granted TTL in seconds, modulo
- * {@link #NODES_MAX}, is that node's index in the list of members sorted by ID. Earlier releases use the same encoding.
+ * The lease that {@code node-agent upgrade} holds while it upgrades or rolls back a node. The lease's granted TTL in
+ * seconds, modulo {@link #NODES_MAX}, is that node's index in the list of members sorted by ID. Earlier releases use
+ * the same encoding.
  */
 public final class UpgradeLease {
     public static final long ID = 0x71756f7275706772L;

@@ -17,7 +17,10 @@ public final class VersionRecords {
 
     private VersionRecords() {}
 
-    /** Returns the stored cluster version. None is stored while a new cluster forms, or if release 0.1 created the cluster. */
+    /**
+     * Returns the stored cluster version. None is stored while a new cluster forms, or if release 0.1 created the
+     * cluster.
+     */
     public static Optional<Release> read(ClusterRecords records) {
         return records.get(VERSION).map(VersionRecords::decode);
     }

@@ -89,7 +89,10 @@ public record HeapLimits(long heapBytes) {
         return usableBytes() / 100 * percent;
     }
 
-    /** Returns a heap size in the JVM's notation, such as {@code 256m}, that holds a key index of {@code indexBytes} without a warning. */
+    /**
+     * Returns a heap size in the JVM's notation, such as {@code 256m}, that holds a key index of {@code indexBytes}
+     * without a warning.
+     */
     public static String heapFor(long indexBytes) {
         long bytes = indexBytes / WARNING_INDEX_PERCENT * 100 + BASE_BYTES;
         return ((bytes / STEP_BYTES + 2) * STEP_BYTES >> 20) + "m";

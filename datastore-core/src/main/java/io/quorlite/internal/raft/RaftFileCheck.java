@@ -12,18 +12,23 @@ import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
 import java.nio.file.Files;
 import org.jspecify.annotations.Nullable;
 
-/** Checks at startup that the database and the Raft files, each of which is valid, belong together.
+/**
+ * Checks at startup that the database and the Raft files, each of which is valid, belong together.
  *
- * @param alone whether this member is the only voter */
+ * @param alone whether this member is the only voter
+ */
 record RaftFileCheck(
         RaftConfig config,
         SegmentedLogStorage log,
         @Nullable SnapshotMeta record,
         boolean alone) {
-    /** Throws if a file is missing or has lost data. If the cluster has other voters, the database may be slightly ahead of the log; see {@link LostLogTailPolicy}.
+    /**
+     * Throws if a file is missing or has lost data. If the cluster has other voters, the database may be slightly ahead
+     * of the log; see {@link LostLogTailPolicy}.
      *
      * @param term the term in the vote file
-     * @param synced the content of {@link SyncedEnd} */
+     * @param synced the content of {@link SyncedEnd}
+     */
     @SuppressWarnings("deprecation") // SOFAJRaft deprecates getTerm
     void run(long applied, long term, LogId synced) throws CorruptLogException {
         long recordIndex = record == null ? 0 : record.getLastIncludedIndex();

@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The readable parts of a stopped member's Raft directory, whichever files are corrupt. Never changes that directory. */
+/**
+ * The readable parts of a stopped member's Raft directory, whichever files are corrupt. Never changes that directory.
+ */
 public final class RaftRemains {
     private static final Logger log = Loggers.getLogger(RaftRemains.class);
     private static final String REGISTRY = "members";
@@ -113,7 +115,9 @@ public final class RaftRemains {
                 .toList();
     }
 
-    /** Returns whether the files prove that the cluster has no other member. A member is registered before it is added. */
+    /**
+     * Returns whether the files prove that the cluster has no other member. A member is registered before it is added.
+     */
     public boolean provesAlone() {
         return others().isEmpty() && (hasRegistry() || (newest != null && isCompleteAfter(newestIndex)));
     }
@@ -139,9 +143,12 @@ public final class RaftRemains {
         }
     }
 
-    /** Writes new Raft files for a single-node cluster into the empty directory {@code target}. The log must be {@linkplain #isCompleteAfter complete after} the database's durable applied index.
+    /**
+     * Writes new Raft files for a single-node cluster into the empty directory {@code target}. The log must be
+     * {@linkplain #isCompleteAfter complete after} the database's durable applied index.
      *
-     * @throws CorruptLogException if the database belongs to another log */
+     * @throws CorruptLogException if the database belongs to another log
+     */
     public void rewrite(Path target, long appliedIndex, long appliedTerm) throws IOException {
         copyRegistryTo(target);
         if (appliedIndex > 0) {

@@ -44,9 +44,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated log, implemented with SOFAJRaft and our own stores and transport. Thread-safe. For settings and
- * safety checks, see {@link EngineOptions}, {@link ReplicaStateMachine}, {@link Proposals} and
- * {@link ReadBarriers}. It uses these files, in the directories that {@link RaftConfig} names:
+ * The replicated log, implemented with SOFAJRaft and our own stores and transport. Thread-safe. For settings and safety
+ * checks, see {@link EngineOptions}, {@link ReplicaStateMachine}, {@link Proposals} and {@link ReadBarriers}. It uses
+ * these files, in the directories that {@link RaftConfig} names:
  *
  * <pre>
  * directory/log           log segments

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Lets members fetch each other's status over their Raft connections. The application supplies a status for
- * each topic, and replication does not interpret it. Thread-safe.
+ * Lets members fetch each other's status over their Raft connections. The application supplies a status for each topic,
+ * and replication does not interpret it. Thread-safe.
  */
 final class StatusExchange {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

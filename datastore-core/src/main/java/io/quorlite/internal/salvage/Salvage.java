@@ -40,7 +40,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a stopped member's data directory, whichever files are corrupt, and never changes it. The caller holds the directory's lock. Not thread-safe. */
+/**
+ * Reads a stopped member's data directory, whichever files are corrupt, and never changes it. The caller holds the
+ * directory's lock. Not thread-safe.
+ */
 public final class Salvage {
 
     private final Path database;
@@ -48,9 +51,11 @@ public final class Salvage {
     private final RaftRemains raft;
     private long sqlIndex; // the newest log entry that an SQL database has applied
 
-    /** Scans the Raft files.
+    /**
+     * Scans the Raft files.
      *
-     * @throws IOException if the directory has no intact identity */
+     * @throws IOException if the directory has no intact identity
+     */
     public Salvage(Path directory) throws IOException {
         MemberIdentity found = IdentityFile.find(directory);
         if (found == null) {
@@ -76,7 +81,10 @@ public final class Salvage {
                         .toList());
     }
 
-    /** Creates the directory {@code target} for the same member, as the only member of a new cluster. Revisions jump as after a restore, so clients relist. */
+    /**
+     * Creates the directory {@code target} for the same member, as the only member of a new cluster. Revisions jump as
+     * after a restore, so clients relist.
+     */
     public Losses into(Path target, long newClusterId) throws IOException {
         Losses[] losses = new Losses[1];
         StoppedDirectory.createSurvivor(target, identity, newClusterId, file -> {
@@ -173,7 +181,10 @@ public final class Salvage {
         }
     }
 
-    /** Copies the SQL databases, applies the log to them, and puts the number of commit groups that each has into {@code kept}. */
+    /**
+     * Copies the SQL databases, applies the log to them, and puts the number of commit groups that each has into
+     * {@code kept}.
+     */
     private List<Losses.Database> copyDatabases(
             StoreState state, SalvageReplay replay, Path directory, Map<Long, Long> kept) throws IOException {
         SortedMap<Long, Long> counted = state.sqlCommitGroups();

@@ -23,7 +23,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Applies the readable log entries to a salvaged key-value database. Clients' writes stop at the first entry that is missing or depends on lost data, because every later revision and comparison could differ from the original. System records continue, so that a revoked certificate or a deleted user does not return. Not thread-safe. */
+/**
+ * Applies the readable log entries to a salvaged key-value database. Clients' writes stop at the first entry that is
+ * missing or depends on lost data, because every later revision and comparison could differ from the original. System
+ * records continue, so that a revoked certificate or a deleted user does not return. Not thread-safe.
+ */
 final class SalvageReplay {
     final SortedMap<Bytes, Long> lostValues;
     final Set<KeyRange> outdated = new LinkedHashSet<>();

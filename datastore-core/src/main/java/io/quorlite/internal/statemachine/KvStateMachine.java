@@ -169,7 +169,10 @@ public final class KvStateMachine {
         return commitGroups.counts();
     }
 
-    /** Returns the ids of the SQL databases whose next commit group has some of its chunks in the log, but not its last. Apply thread only. */
+    /**
+     * Returns the ids of the SQL databases whose next commit group has some of its chunks in the log, but not its last.
+     * Apply thread only.
+     */
     public SortedSet<Long> incompleteCommitGroups() {
         return commitGroups.incomplete();
     }

@@ -45,9 +45,11 @@ public sealed interface Outcome
      */
     record ResultDropped(long revision, boolean succeeded) implements Outcome {}
 
-    /** The outcome of a transaction that was applied, but whose result would contain a corrupt row.
+    /**
+     * The outcome of a transaction that was applied, but whose result would contain a corrupt row.
      *
-     * @param changed whether the transaction has changed any key */
+     * @param changed whether the transaction has changed any key
+     */
     record ResultCorrupt(long revision, boolean changed, String problem) implements Outcome {}
 
     record LeaseGranted(Lease lease) implements Outcome {}

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The checksums that the members have reported for an SQL database that release 0.5 or earlier restored. Each report is
- * a system record {@code restore/checksum/DATABASE/MEMBER} with the checksum; all three numbers are in hex. The value is
- * empty if the member has its file from another member. A report never changes, and outlives its member.
+ * a system record {@code restore/checksum/DATABASE/MEMBER} with the checksum; all three numbers are in hex. The value
+ * is empty if the member has its file from another member. A report never changes, and outlives its member.
  *
  * @param members the ids of the members that have reported
  * @param votes the number of reports of each checksum

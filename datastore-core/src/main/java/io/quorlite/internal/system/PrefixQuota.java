@@ -39,7 +39,10 @@ public record PrefixQuota(Bytes prefix, long bytes, long keys, long writesPerSec
         }
     }
 
-    /** Returns the quotas among {@code records}, in the order of their prefixes. Skips records that are not valid quotas. */
+    /**
+     * Returns the quotas among {@code records}, in the order of their prefixes. Skips records that are not valid
+     * quotas.
+     */
     public static List<PrefixQuota> in(List<SystemRecord> records) {
         return records.stream()
                 .filter(record -> record.name().startsWith(RECORDS))

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A watch stream that calls an application's sink on an executor, one call at a time, so that the sink cannot stall the apply thread. While the queue is full or the sink is not ready, the stream's
- * watches lag, and later catch up from the history. Thread-safe.
+ * A watch stream that calls an application's sink on an executor, one call at a time, so that the sink cannot stall the
+ * apply thread. While the queue is full or the sink is not ready, the stream's watches lag, and later catch up from the
+ * history. Thread-safe.
  */
 public final class QueuedWatch implements WatchStream {
     private static final Logger log = Loggers.getLogger(QueuedWatch.class);

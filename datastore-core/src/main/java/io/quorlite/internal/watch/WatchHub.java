@@ -87,10 +87,10 @@ public final class WatchHub {
     }
 
     /**
-     * Advances the watches' current revision to {@code revision}, after a Raft snapshot was installed or the revision was raised. The watches that
-     * were up to date fall behind, and read the skipped revisions from the key-value history. The history must already
-     * be readable up to {@code revision}. A history read that began before the installation must not fail because of
-     * it, but may wait.
+     * Advances the watches' current revision to {@code revision}, after a Raft snapshot was installed or the revision
+     * was raised. The watches that were up to date fall behind, and read the skipped revisions from the key-value
+     * history. The history must already be readable up to {@code revision}. A history read that began before the
+     * installation must not fail because of it, but may wait.
      */
     public void reset(long revision) {
         change(watches -> watches.reset(revision));

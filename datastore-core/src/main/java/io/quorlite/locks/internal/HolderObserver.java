@@ -38,7 +38,9 @@ public final class HolderObserver {
      * read.
      */
     private long reportedRevision;
-    /** Whether the election's leader at revision {@link #reportedRevision} is unknown, and must be read from the store. */
+    /**
+     * Whether the election's leader at revision {@link #reportedRevision} is unknown, and must be read from the store.
+     */
     private boolean needsLookup = true;
 
     private @Nullable Bytes holder;

@@ -9,7 +9,10 @@ import java.util.function.LongSupplier;
  * counts from the time at which the request was sent. A deadline that has passed is never extended. Thread-safe.
  */
 public final class LocalDeadline {
-    /** The part of the TTL that the owner uses. The rest covers clocks that run at different rates, and the time to stop work. */
+    /**
+     * The part of the TTL that the owner uses. The rest covers clocks that run at different rates, and the time to stop
+     * work.
+     */
     private static final int USABLE_PERCENT = 90;
 
     private final LongSupplier nanoClock;

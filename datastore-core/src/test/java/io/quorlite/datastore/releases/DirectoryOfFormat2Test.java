@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory of a killed member of release 0.2 opens with all its data. {@code golden/v2/README.md} describes the fixture. */
+/**
+ * The directory of a killed member of release 0.2 opens with all its data. {@code golden/v2/README.md} describes the
+ * fixture.
+ */
 @Timeout(60)
 class DirectoryOfFormat2Test {
     /** The rows of {@code shop}. Two columns have a random value and a timestamp, which replay must reproduce. */

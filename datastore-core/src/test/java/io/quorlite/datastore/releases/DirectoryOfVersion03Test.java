@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The directory of a killed member that replicated SQL by pages opens with all its data. {@code golden/v3/README.md} describes the fixtures. */
+/**
+ * The directory of a killed member that replicated SQL by pages opens with all its data. {@code golden/v3/README.md}
+ * describes the fixtures.
+ */
 @Timeout(60)
 class DirectoryOfVersion03Test {
     private static final String ITEMS =

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory of a killed member with a saved key index and quotas opens with all its data. {@code golden/v4/README.md} describes the fixture. */
+/**
+ * The directory of a killed member with a saved key index and quotas opens with all its data.
+ * {@code golden/v4/README.md} describes the fixture.
+ */
 @Timeout(60)
 @JdkSensitive
 class DirectoryOfVersion04Test {
@@ -55,7 +58,9 @@ class DirectoryOfVersion04Test {
         }
     }
 
-    /** A start that scans the history table fails at a corrupt row, so a start that succeeds has used the saved index. */
+    /**
+     * A start that scans the history table fails at a corrupt row, so a start that succeeds has used the saved index.
+     */
     @Test
     void loadsTheSavedKeyIndex() throws Exception {
         try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("db/quorlite.db"))) {

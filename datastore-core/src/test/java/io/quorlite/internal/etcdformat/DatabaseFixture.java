@@ -20,8 +20,8 @@ public final class DatabaseFixture {
     private DatabaseFixture() {}
 
     /**
-     * Writes a database in which the key {@code k}, attached to {@link #LEASE}, was set to {@code v2} at revision 2,
-     * to {@code v3} at revision 3, and so on.
+     * Writes a database in which the key {@code k}, attached to {@link #LEASE}, was set to {@code v2} at revision 2, to
+     * {@code v3} at revision 3, and so on.
      *
      * @param members in etcd's JSON format; at most ten
      */

@@ -29,9 +29,7 @@ final class EngineSimulation implements AutoCloseable {
     private final boolean grows;
     private int proposed;
 
-    /**
-     * @param founders the number of initial members out of {@code count}; the others are added during the run
-     */
+    /** @param founders the number of initial members out of {@code count}; the others are added during the run */
     EngineSimulation(long seed, int count, int founders, Path directory, UnaryOperator<Disk> harm) throws IOException {
         grows = founders < count;
         random = new Random(seed * 0x9E3779B97F4A7C15L);

@@ -20,9 +20,7 @@ final class LaggingMember {
     final int lagging;
     private int written;
 
-    /**
-     * @param megabytes the size of the snapshot that the lagging member will need
-     */
+    /** @param megabytes the size of the snapshot that the lagging member will need */
     LaggingMember(Trio trio, int megabytes) throws Exception {
         this.trio = trio;
         this.leader = trio.leader();

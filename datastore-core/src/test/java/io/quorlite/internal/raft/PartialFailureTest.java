@@ -95,7 +95,9 @@ class PartialFailureTest {
         Polling.await("no impairment", () -> trio.raft(stalled).impairments().isEmpty());
     }
 
-    /** SOFAJRaft rejects leadership transfers until the change has finished, and the new voter never stores an entry. */
+    /**
+     * SOFAJRaft rejects leadership transfers until the change has finished, and the new voter never stores an entry.
+     */
     @Test
     void leaderWithHungDiskHandsOverDuringConfigurationChange() throws Exception {
         int stalled = start();

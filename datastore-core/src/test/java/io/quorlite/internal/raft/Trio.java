@@ -68,9 +68,7 @@ public final class Trio implements AutoCloseable {
         start(self, initial, Disk.local());
     }
 
-    /**
-     * @param disk stores the member's log and vote
-     */
+    /** @param disk stores the member's log and vote */
     void start(Member self, List<Member> initial, Disk disk) throws IOException {
         start(
                 self,

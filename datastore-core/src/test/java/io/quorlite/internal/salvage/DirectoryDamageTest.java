@@ -44,7 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Corrupts one file of a single node. The node serves all data correctly, or fails, and a salvage then reports every loss. */
+/**
+ * Corrupts one file of a single node. The node serves all data correctly, or fails, and a salvage then reports every
+ * loss.
+ */
 @Full
 @RealTime
 @SafetyVerdict

@@ -15,9 +15,7 @@ public final class MapStores implements Store.Factory {
     private final Map<Path, StoreJournal> files = new TreeMap<>();
     private final UnaryOperator<Store> harm;
 
-    /**
-     * @param harm wraps each opened store, to inject a defect
-     */
+    /** @param harm wraps each opened store, to inject a defect */
     public MapStores(UnaryOperator<Store> harm) {
         this.harm = harm;
     }

@@ -7,8 +7,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A loop that runs a simulation with consecutive seeds for a limited time.
  *
- * <p>{@code -Dsimulation.minutes} overrides the time, {@code -Dtest.seed} sets the first seed, and {@code -Dsimulation.seeds}
- * limits the number of seeds.
+ * <p>{@code -Dsimulation.minutes} overrides the time, {@code -Dtest.seed} sets the first seed, and
+ * {@code -Dsimulation.seeds} limits the number of seeds.
  */
 public final class SeedLoop {
     private static final Logger log = LoggerFactory.getLogger("simulation");

@@ -46,7 +46,9 @@ final class SimulatedClients {
     private long lastTwice; // the latest known revision whose transaction wrote a key twice
     private long compacted = 1;
     private boolean stopping;
-    /** Clients send only probes until this time, so that watches meet a restored revision before any write follows it. */
+    /**
+     * Clients send only probes until this time, so that watches meet a restored revision before any write follows it.
+     */
     private long quietUntilNanos;
 
     /**
@@ -160,7 +162,10 @@ final class SimulatedClients {
         return importStep(new Txn(List.of(empty), List.of(Op.Put.of(IMPORT_MARKER, mark)), List.of()));
     }
 
-    /** Queues the next transaction of an import, guarded by the marker's revision as in {@code node-agent import}, or the final probes. */
+    /**
+     * Queues the next transaction of an import, guarded by the marker's revision as in {@code node-agent import}, or
+     * the final probes.
+     */
     private void continueImport(int number, TxnResult previous) {
         List<Compare> guard = List.of(Compare.modRevision(IMPORT_MARKER, previous.revision()));
         List<Op> ops = new ArrayList<>();

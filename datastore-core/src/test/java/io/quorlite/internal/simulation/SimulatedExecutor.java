@@ -79,7 +79,10 @@ public final class SimulatedExecutor extends AbstractExecutorService implements 
         }
     }
 
-    /** Runs {@code action}, which blocks until this executor's tasks are done, by running those tasks in the calling thread. */
+    /**
+     * Runs {@code action}, which blocks until this executor's tasks are done, by running those tasks in the calling
+     * thread.
+     */
     public void runImmediatelyDuring(Runnable action) {
         finish();
         immediate = true;

@@ -99,8 +99,9 @@ final class SimulatedReplica implements Replica {
     }
 
     /**
-     * Returns whether a snapshot of this member would wait for its apply thread, which would block the simulation's only
-     * thread. A snapshot waits while the log is replayed to an SQL database, and for the last chunk of a commit group.
+     * Returns whether a snapshot of this member would wait for its apply thread, which would block the simulation's
+     * only thread. A snapshot waits while the log is replayed to an SQL database, and for the last chunk of a commit
+     * group.
      */
     private boolean snapshotNeedsMoreEntries() {
         return completeIndex() < appliedIndex()

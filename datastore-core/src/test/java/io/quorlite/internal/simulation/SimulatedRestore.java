@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Restores a backup into a simulated cluster. Each step goes to a random member and is retried until its outcome is known, so faults and
- * duplicate steps occur between any two steps.
+ * Restores a backup into a simulated cluster. Each step goes to a random member and is retried until its outcome is
+ * known, so faults and duplicate steps occur between any two steps.
  */
 final class SimulatedRestore {
     static final long REVISION = 5_000_000;

@@ -54,9 +54,7 @@ public final class Simulation {
         this(seed, false);
     }
 
-    /**
-     * @param tracing whether to record a trace, which slows down the run
-     */
+    /** @param tracing whether to record a trace, which slows down the run */
     public Simulation(long seed, boolean tracing) {
         this.tracing = tracing;
         // Mix the seed, because Random produces similar first values for adjacent seeds.

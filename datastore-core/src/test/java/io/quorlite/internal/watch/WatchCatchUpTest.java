@@ -9,8 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Transcript tests for watches that start at a past revision or fall behind. See {@link WatchScript} for the
- * commands.
+ * Transcript tests for watches that start at a past revision or fall behind. See {@link WatchScript} for the commands.
  */
 class WatchCatchUpTest {
     private static final WatchLimits SMALL = new WatchLimits(3, 5, 2, 1 << 20, 512, 1);

@@ -38,7 +38,10 @@ public record DriverOptions(Transaction transaction, DateStorage dates, List<Str
 
     private static final List<String> INTEGER_PRAGMAS = List.of("application_id", "user_version");
 
-    /** The options of sqlite-jdbc that tune files, locks, caches or limits, all of which the cluster manages, or that are obsolete. */
+    /**
+     * The options of sqlite-jdbc that tune files, locks, caches or limits, all of which the cluster manages, or that
+     * are obsolete.
+     */
     private static final Set<String> IGNORED = Set.of("""
             auto_vacuum automatic_index busy_timeout cache cache_size cache_spill count_changes
             default_cache_size defer_foreign_keys

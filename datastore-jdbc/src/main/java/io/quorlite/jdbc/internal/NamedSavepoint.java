@@ -22,7 +22,10 @@ final class NamedSavepoint implements Savepoint {
         this.name = name;
     }
 
-    /** Creates a savepoint in the connection's current transaction. In auto-commit mode, begins a transaction that the savepoint's release commits. */
+    /**
+     * Creates a savepoint in the connection's current transaction. In auto-commit mode, begins a transaction that the
+     * savepoint's release commits.
+     */
     static NamedSavepoint set(SessionConnection connection, @Nullable String name) throws SQLException {
 
         TransactionState transactionState = connection.transactionState();

@@ -32,8 +32,8 @@ final class RowCursor {
     /**
      * Creates a cursor that is positioned before the first row.
      *
-     * @param transactionState the connection state through which further pages are fetched; null if there are no further
-     *     pages
+     * @param transactionState the connection state through which further pages are fetched; null if there are no
+     *     further pages
      * @param owner the JDBC statement whose {@code cancel()} can cancel a fetch
      * @param fetchSize the maximum number of rows in a page; 0 to let the database size pages by bytes
      * @param limit the maximum number of rows; 0 for no limit
@@ -86,7 +86,10 @@ final class RowCursor {
         return true;
     }
 
-    /** Returns the current row, or an empty array if there is none. As in sqlite-jdbc, returns the first row even before {@link #next}. */
+    /**
+     * Returns the current row, or an empty array if there is none. As in sqlite-jdbc, returns the first row even before
+     * {@link #next}.
+     */
     @Nullable Object[] row() {
         return row;
     }

@@ -8,7 +8,9 @@ import java.util.WeakHashMap;
 final class ThreadTransactions {
     private static final int CONNECTIONS_MAX = 16;
 
-    /** Weak, and of the JDK's types, so that a pooled thread retains neither connections nor the driver's class loader. */
+    /**
+     * Weak, and of the JDK's types, so that a pooled thread retains neither connections nor the driver's class loader.
+     */
     private static final ThreadLocal<Map<TransactionState, Boolean>> OPEN = ThreadLocal.withInitial(WeakHashMap::new);
 
     private static final ThreadLocal<String> TAG = ThreadLocal.withInitial(ThreadTag::random);
@@ -16,8 +18,8 @@ final class ThreadTransactions {
     private ThreadTransactions() {}
 
     /**
-     * Prepares a call that may wait for the write lock. If the thread has other open transactions, tags them, and returns the {@link ThreadTag}
-     * for the call. Otherwise returns an empty string.
+     * Prepares a call that may wait for the write lock. If the thread has other open transactions, tags them, and
+     * returns the {@link ThreadTag} for the call. Otherwise returns an empty string.
      */
     static String beforeWrite(TransactionState caller) {
         Map<TransactionState, Boolean> open = OPEN.get();

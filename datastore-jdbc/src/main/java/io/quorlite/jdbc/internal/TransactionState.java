@@ -29,12 +29,18 @@ import org.jspecify.annotations.Nullable;
  * Threads that share a connection block each other, except in {@link #cancel} and {@link #close}.
  */
 public final class TransactionState {
-    /** Not a monitor: before JDK 24, a virtual thread that waits inside a monitor keeps its carrier thread, which the holder of the write lock may need. */
+    /**
+     * Not a monitor: before JDK 24, a virtual thread that waits inside a monitor keeps its carrier thread, which the
+     * holder of the write lock may need.
+     */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Session session;
     private Transaction next;
-    /** Whether {@code PRAGMA query_only} is on. Kept apart from {@link #next}, so that the pragma cannot undo {@code setReadOnly(true)}. */
+    /**
+     * Whether {@code PRAGMA query_only} is on. Kept apart from {@link #next}, so that the pragma cannot undo
+     * {@code setReadOnly(true)}.
+     */
     private boolean queryOnly;
 
     /**
@@ -48,7 +54,10 @@ public final class TransactionState {
 
     private boolean autoCommit = true;
 
-    /** Whether {@code setSavepoint()} began the open transaction. Auto-commit mode is suspended until that transaction ends. */
+    /**
+     * Whether {@code setSavepoint()} began the open transaction. Auto-commit mode is suspended until that transaction
+     * ends.
+     */
     private boolean begunBySavepoint;
     /** Whether the application expects a transaction to be open. */
     private boolean begun;
@@ -151,8 +160,8 @@ public final class TransactionState {
     }
 
     /**
-     * Executes an SQL string that contains a {@link DriverPragma}. The driver handles these pragmas itself, and
-     * splits the string at them. The statements of each remaining part go to the database as one atomic request.
+     * Executes an SQL string that contains a {@link DriverPragma}. The driver handles these pragmas itself, and splits
+     * the string at them. The statements of each remaining part go to the database as one atomic request.
      */
     private Results executeAroundPragmas(
             String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis) throws SessionException {
@@ -471,7 +480,9 @@ public final class TransactionState {
         }
     }
 
-    /** Returns whether the application has closed the connection, or a call has reported that the connection is lost. */
+    /**
+     * Returns whether the application has closed the connection, or a call has reported that the connection is lost.
+     */
     boolean closed() {
         return closed || broken != null;
     }

@@ -68,15 +68,16 @@ public interface Session extends AutoCloseable {
 
     /**
      * Returns whether the session is permanently unusable: a response exceeded the network timeout
-     * ({@link #giveUpAfter}), the connection to the node is lost, or the embedded database is closed. A session remains usable after a leader change, unless it {@linkplain #hasConnectionState has connection state}.
+     * ({@link #giveUpAfter}), the connection to the node is lost, or the embedded database is closed. A session remains
+     * usable after a leader change, unless it {@linkplain #hasConnectionState has connection state}.
      */
     default boolean gaveUp() {
         return false;
     }
 
     /**
-     * Returns whether the session has TEMP objects or changed connection pragmas, as of the last response. This state exists only on the leader. If it is lost, the session
-     * becomes unusable; see {@link #gaveUp}.
+     * Returns whether the session has TEMP objects or changed connection pragmas, as of the last response. This state
+     * exists only on the leader. If it is lost, the session becomes unusable; see {@link #gaveUp}.
      */
     default boolean hasConnectionState() {
         return false;

@@ -79,7 +79,10 @@ public final class SqliteComparison implements AutoCloseable {
         }
     }
 
-    /** Asserts that both sessions have the same TEMP objects and rows, and drops those objects, which may hide tables of the database. */
+    /**
+     * Asserts that both sessions have the same TEMP objects and rows, and drops those objects, which may hide tables of
+     * the database.
+     */
     public void compareAndDropTempObjects() throws SessionException {
         String all =
                 "SELECT type, name FROM sqlite_temp_schema WHERE type <> 'index' AND name NOT LIKE 'sqlite%' ORDER BY type DESC, name";

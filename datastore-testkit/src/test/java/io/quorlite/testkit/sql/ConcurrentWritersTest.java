@@ -140,7 +140,10 @@ class ConcurrentWritersTest {
         }
     }
 
-    /** Runs a transaction that takes the write lock before it reads, so that its outcome in SQLite does not depend on timing. */
+    /**
+     * Runs a transaction that takes the write lock before it reads, so that its outcome in SQLite does not depend on
+     * timing.
+     */
     private static String runTransaction(Connection connection, String name, Random random) throws Exception {
         boolean immediate = random.nextInt(4) == 0;
         run(connection, immediate ? "BEGIN IMMEDIATE" : "BEGIN");

@@ -76,7 +76,10 @@ abstract class DatabaseOnCluster {
         }
     }
 
-    /** Returns the schema and all rows, except those of shadow tables, which depend on transaction boundaries, and ANALYZE's samples. */
+    /**
+     * Returns the schema and all rows, except those of shadow tables, which depend on transaction boundaries, and
+     * ANALYZE's samples.
+     */
     static List<String> contents(Connection connection) throws SQLException {
         List<String> contents = rows(connection, "SELECT type, name, tbl_name, sql FROM sqlite_schema ORDER BY name");
         for (String table : rows(

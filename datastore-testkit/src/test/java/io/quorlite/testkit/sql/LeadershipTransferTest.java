@@ -18,7 +18,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that a transfer of leadership gives a running statement the SQLState that the documented retry loop expects. */
+/**
+ * Tests that a transfer of leadership gives a running statement the SQLState that the documented retry loop expects.
+ */
 @Full
 @Timeout(120)
 @RealTime

@@ -96,7 +96,10 @@ class SchemaEditsTest extends DatabaseOnCluster {
         assertThat(rowsOnAllMembers("SELECT * FROM t, pragma_integrity_check")).containsExactly("1|ok");
     }
 
-    /** The edit leaves pages that no table uses, and a row violates a CHECK constraint. SQLite's integrity check reports both. */
+    /**
+     * The edit leaves pages that no table uses, and a row violates a CHECK constraint. SQLite's integrity check reports
+     * both.
+     */
     @Test
     void backupRestoresDatabaseWithEditedSchema() throws Exception {
         List<String> expected;

@@ -35,7 +35,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests, through JDBC on three members, the SQLite features that need page replication, and the migrations of tools that use them. */
+/**
+ * Tests, through JDBC on three members, the SQLite features that need page replication, and the migrations of tools
+ * that use them.
+ */
 @Full
 @Timeout(120)
 @RealTime
@@ -132,7 +135,10 @@ class SqliteFeaturesTest extends DatabaseOnCluster {
         assertMembersMatchPlainSqlite();
     }
 
-    /** A rollback does not remove ANALYZE's statistics from the planner's memory, so the leader's plan differs from that of a follower. */
+    /**
+     * A rollback does not remove ANALYZE's statistics from the planner's memory, so the leader's plan differs from that
+     * of a follower.
+     */
     @ParameterizedTest
     @EnumSource
     void membersAgreeOnUpdateThatDependsOnQueryPlan(Via via) throws Exception {
@@ -264,7 +270,10 @@ class SqliteFeaturesTest extends DatabaseOnCluster {
         }
     }
 
-    /** Runs a few transactions, and returns the rows that they committed. Clients 0 and 1 pass a row through a TEMP table. */
+    /**
+     * Runs a few transactions, and returns the rows that they committed. Clients 0 and 1 pass a row through a TEMP
+     * table.
+     */
     private List<String> insertRows(int client) throws SQLException {
         List<String> committed = new ArrayList<>();
         try (Connection connection = connect(client % 2 == 0 ? cluster.leader() : cluster.follower())) {

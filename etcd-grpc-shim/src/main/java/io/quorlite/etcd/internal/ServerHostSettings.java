@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * @param hostMetrics supplies extra text to append to {@code /metrics} on listeners that serve only health checks and
  *     metrics
  * @param monitoringOnly whether a client certificate may read only health checks and metrics
- * @param nativeTls whether the configuration's addresses use BoringSSL, which requires that the cluster's CA issues all certificates
+ * @param nativeTls whether the configuration's addresses use BoringSSL, which requires that the cluster's CA issues all
+ *     certificates
  */
 public record ServerHostSettings(
         List<ClientListener> listeners,

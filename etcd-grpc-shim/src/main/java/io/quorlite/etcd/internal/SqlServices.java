@@ -27,7 +27,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The SQL services of the client port, JDBC's and Hrana, which share their threads and limits. Hrana is loaded at its first request. Thread-safe. */
+/**
+ * The SQL services of the client port, JDBC's and Hrana, which share their threads and limits. Hrana is loaded at its
+ * first request. Thread-safe.
+ */
 final class SqlServices {
     private record Hrana(HranaService service, HranaAuthenticator authenticator, HranaMetrics metrics) {}
 

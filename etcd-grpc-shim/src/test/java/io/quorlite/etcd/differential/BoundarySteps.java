@@ -14,7 +14,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Generates a compaction that is followed at once by reads, hashes and watches at the compacted revision and its neighbours. */
+/**
+ * Generates a compaction that is followed at once by reads, hashes and watches at the compacted revision and its
+ * neighbours.
+ */
 final class BoundarySteps {
     private final Random random;
 
@@ -44,7 +47,10 @@ final class BoundarySteps {
         return steps;
     }
 
-    /** Returns reads, hashes and watches around the revision that is {@code later} below the current one, and then a write. */
+    /**
+     * Returns reads, hashes and watches around the revision that is {@code later} below the current one, and then a
+     * write.
+     */
     List<Step> probes(int later) {
         List<Step> probes = new ArrayList<>();
         for (int offset = -1; offset <= 1; offset++) {

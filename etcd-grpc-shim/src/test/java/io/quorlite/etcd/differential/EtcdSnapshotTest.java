@@ -268,7 +268,10 @@ class EtcdSnapshotTest {
         return RangeRequest.newBuilder().setKey(EVERYTHING).setRangeEnd(EVERYTHING);
     }
 
-    /** Compares the first requests after a restore with those to an etcd that restored the same snapshot with the same bump. */
+    /**
+     * Compares the first requests after a restore with those to an etcd that restored the same snapshot with the same
+     * bump.
+     */
     @Test
     void requestsAtTheRestoredRevisionMatchEtcd() throws Exception {
         long bump = 5_000_000;
@@ -309,7 +312,10 @@ class EtcdSnapshotTest {
         }
     }
 
-    /** Returns the responses to reads, hashes and watches at the current revision and its neighbours, before and after a write. */
+    /**
+     * Returns the responses to reads, hashes and watches at the current revision and its neighbours, before and after a
+     * write.
+     */
     private static List<String> boundaryFacts(Peer peer) throws InterruptedException {
         long restored = peer.revision();
         List<String> responses = new ArrayList<>();

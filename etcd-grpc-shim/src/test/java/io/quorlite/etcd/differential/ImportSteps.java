@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Generates the transactions that {@code node-agent import} sends, followed at once by reads, hashes and watches at the last revision and
- * its neighbours. Each transaction rewrites a marker key and is guarded by the marker's revision.
+ * Generates the transactions that {@code node-agent import} sends, followed at once by reads, hashes and watches at the
+ * last revision and its neighbours. Each transaction rewrites a marker key and is guarded by the marker's revision.
  */
 final class ImportSteps {
     private static final ByteString MARKER = Steps.key("quorlite/copying");

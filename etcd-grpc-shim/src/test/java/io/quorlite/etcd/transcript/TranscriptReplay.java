@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Replays a recorded client's requests against an empty cluster and compares the results with the recording, after
- * normalizing them with {@link TranscriptNormalizer}. It compares every response, and each watch's events as far as the recorded
- * client is known to have received them.
+ * normalizing them with {@link TranscriptNormalizer}. It compares every response, and each watch's events as far as the
+ * recorded client is known to have received them.
  *
  * <p>Calls are sent one at a time, round-robin across the endpoints. A lease that expired in the recording is revoked
  * at the same point, which looks the same to other clients. Single use, not thread-safe.

@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JDBC connections of a {@link Worker} (a simulated client) to one database, one for each node. As in an application, a
- * connection is opened on demand, reused after a serialization conflict, and closed after any other failure. A commit
- * that fails with SQLState 08007 has an unknown outcome. A commit that fails with any other state, including 08001 for
- * a lost connection, must not have taken effect. Not thread-safe.
+ * The JDBC connections of a {@link Worker} (a simulated client) to one database, one for each node. As in an
+ * application, a connection is opened on demand, reused after a serialization conflict, and closed after any other
+ * failure. A commit that fails with SQLState 08007 has an unknown outcome. A commit that fails with any other state,
+ * including 08001 for a lost connection, must not have taken effect. Not thread-safe.
  */
 public final class SqlClient implements AutoCloseable {
     private static final String CONFLICT = "40001";
@@ -30,7 +30,10 @@ public final class SqlClient implements AutoCloseable {
         Response on(Connection connection) throws SQLException;
     }
 
-    /** The JDBC calls of an operation that commits nothing. They pass what the client has learned so far to {@code seen}. */
+    /**
+     * The JDBC calls of an operation that commits nothing. They pass what the client has learned so far to
+     * {@code seen}.
+     */
     public interface Observation {
         void on(Connection connection, Consumer<Response> seen) throws SQLException;
     }
@@ -116,8 +119,9 @@ public final class SqlClient implements AutoCloseable {
     }
 
     /**
-     * Runs the read-only {@code work} in an immediate transaction, rolls back, and records the outcome of {@code request} in the history. A successful rollback promises
-     * that the reads were current. Returns the response, or null if the work or the rollback failed.
+     * Runs the read-only {@code work} in an immediate transaction, rolls back, and records the outcome of
+     * {@code request} in the history. A successful rollback promises that the reads were current. Returns the response,
+     * or null if the work or the rollback failed.
      */
     public @Nullable Response readAndRollBack(WorkloadRequest request, Work work) throws InterruptedException {
         return read(request, open -> {
@@ -128,15 +132,19 @@ public final class SqlClient implements AutoCloseable {
         });
     }
 
-    /** Makes the next statement of a connection in auto-commit mode begin a transaction that takes the write lock. The mode lasts until the end of the operation. */
+    /**
+     * Makes the next statement of a connection in auto-commit mode begin a transaction that takes the write lock. The
+     * mode lasts until the end of the operation.
+     */
     public static void beginImmediate(Connection open) throws SQLException {
         open.setClientInfo(TRANSACTION_MODE, "immediate");
         open.setAutoCommit(false);
     }
 
     /**
-     * Runs {@code observation}, which starts in auto-commit mode, and records the last response that it has seen, even if it fails afterwards: an application acts on rows
-     * and errors before its transaction ends. Does not wait for the rate limit, because the timing matters.
+     * Runs {@code observation}, which starts in auto-commit mode, and records the last response that it has seen, even
+     * if it fails afterwards: an application acts on rows and errors before its transaction ends. Does not wait for the
+     * rate limit, because the timing matters.
      */
     public void observe(WorkloadRequest request, Observation observation) throws InterruptedException {
         worker.begin(request);

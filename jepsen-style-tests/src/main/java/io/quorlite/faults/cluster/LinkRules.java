@@ -5,8 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The injected faults of each directed network link between members: whether the link is blocked, its delay and its
- * bandwidth.
- * Thread-safe.
+ * bandwidth. Thread-safe.
  */
 public final class LinkRules {
     private final boolean[][] blocked;

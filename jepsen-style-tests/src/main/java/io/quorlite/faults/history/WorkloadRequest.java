@@ -29,15 +29,22 @@ public sealed interface WorkloadRequest extends RecordedRequest {
      */
     record InSql(StoreRequest request) implements WorkloadRequest {}
 
-    /** An operation on the table of orders, which accompanies every SQL workload. An order has a unique name and a generated key, and is never deleted. */
+    /**
+     * An operation on the table of orders, which accompanies every SQL workload. An order has a unique name and a
+     * generated key, and is never deleted.
+     */
     sealed interface OnOrders extends WorkloadRequest {}
 
-    /** The only transaction that tries to commit the order {@code name}. Its response is a {@link Response.OrderFound} with the generated key. */
+    /**
+     * The only transaction that tries to commit the order {@code name}. Its response is a {@link Response.OrderFound}
+     * with the generated key.
+     */
     record OrderInsert(String name) implements OnOrders {}
 
     /**
-     * A transaction that looks for an order, and commits nothing. It counts as successful if the client learned something: {@link Response.OrderFound} however the
-     * transaction ended, and {@link Response.OrderMissing} only if the server confirmed the reads.
+     * A transaction that looks for an order, and commits nothing. It counts as successful if the client learned
+     * something: {@link Response.OrderFound} however the transaction ended, and {@link Response.OrderMissing} only if
+     * the server confirmed the reads.
      */
     record OrderProbe(String name, Probe probe) implements OnOrders {}
 
@@ -47,9 +54,15 @@ public sealed interface WorkloadRequest extends RecordedRequest {
         SELECT,
         /** An {@code UPDATE ... RETURNING} in a transaction that rolls back. */
         RETURNING,
-        /** An {@code INSERT} of the same name in a transaction that rolls back. A UNIQUE error means that the order exists. */
+        /**
+         * An {@code INSERT} of the same name in a transaction that rolls back. A UNIQUE error means that the order
+         * exists.
+         */
         INSERT,
-        /** An auto-commit batch that inserts the same name and then NULL. The kind of constraint error shows whether the order exists. */
+        /**
+         * An auto-commit batch that inserts the same name and then NULL. The kind of constraint error shows whether the
+         * order exists.
+         */
         BATCH
     }
 
@@ -79,6 +92,8 @@ public sealed interface WorkloadRequest extends RecordedRequest {
      */
     record Import(long restoredRevision, int keys) implements WorkloadRequest {}
 
-    /** Runs an SQL statement that must not harm a node, whether it succeeds or fails. Long statements are abbreviated. */
+    /**
+     * Runs an SQL statement that must not harm a node, whether it succeeds or fails. Long statements are abbreviated.
+     */
     record HostileSql(String sql) implements WorkloadRequest {}
 }

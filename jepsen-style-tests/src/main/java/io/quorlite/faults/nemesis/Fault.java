@@ -22,7 +22,9 @@ interface Fault {
         return null;
     }
 
-    /** Returns the time within which the impaired nodes must serve a write despite the fault, or null if they need not. */
+    /**
+     * Returns the time within which the impaired nodes must serve a write despite the fault, or null if they need not.
+     */
     default @Nullable Duration catchUpLimit() {
         return null;
     }

@@ -24,8 +24,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a cache of many small tables for each node, refreshed only on change notifications and with stale reads. After the writes have stopped, every cache must equal the
- * database. Each table's last notification decides, so a node that drops even a few is caught.
+ * Keeps a cache of many small tables for each node, refreshed only on change notifications and with stale reads. After
+ * the writes have stopped, every cache must equal the database. Each table's last notification decides, so a node that
+ * drops even a few is caught.
  */
 final class NotifiedCaches implements AutoCloseable {
     private static final String NAME = "notifications";

@@ -31,7 +31,9 @@ final class RestoreLoad implements Load {
     private static final int KEYS_PER_TXN = 50;
     private static final long REVISIONS_PER_RESTORE = 10_000_000;
 
-    /** An import after the first restore raises the revision by a billion, and later restores must continue above that. */
+    /**
+     * An import after the first restore raises the revision by a billion, and later restores must continue above that.
+     */
     private static final long REVISIONS_OF_IMPORT = 2_000_000_000;
 
     private static final int OUTCOME_UNKNOWN = 8;

@@ -26,8 +26,8 @@ final class SqlRegisters implements RegisterLoad.Registers {
     }
 
     /**
-     * Executes an etcd request as SQL: a read in auto-commit mode or in a transaction that rolls back, and anything else in a transaction. Returns null if
-     * it did not succeed.
+     * Executes an etcd request as SQL: a read in auto-commit mode or in a transaction that rolls back, and anything
+     * else in a transaction. Returns null if it did not succeed.
      */
     @Override
     public @Nullable Response call(Worker worker, StoreRequest request) throws InterruptedException {

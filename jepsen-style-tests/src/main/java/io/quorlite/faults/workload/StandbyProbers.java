@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Idle clients of every node, which send probes in the background. An ordinary worker blocks on a paused leader before the next leader has written anything, so its
- * reads cannot be stale. These clients keep their connections free for the time after that write. Thread-safe.
+ * Idle clients of every node, which send probes in the background. An ordinary worker blocks on a paused leader before
+ * the next leader has written anything, so its reads cannot be stale. These clients keep their connections free for the
+ * time after that write. Thread-safe.
  */
 final class StandbyProbers {
     private static final int PER_NODE = 6;
@@ -46,7 +47,10 @@ final class StandbyProbers {
         probers.forEach(prober -> start(prober, task));
     }
 
-    /** Starts {@code task} on one client of each node, in rotation. This also reopens the connections that a fault has closed. */
+    /**
+     * Starts {@code task} on one client of each node, in rotation. This also reopens the connections that a fault has
+     * closed.
+     */
     synchronized void startNext(Task task) {
         int nodes = probers.size() / PER_NODE;
         round = (round + 1) % PER_NODE;

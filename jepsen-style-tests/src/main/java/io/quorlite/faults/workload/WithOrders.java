@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps an SQL workload and adds orders in a second database, to record what clients see besides their commits: generated keys, constraint errors, and the rows of
- * transactions that roll back. The two races that matter are too narrow for random operations, so this load arranges them.
+ * Wraps an SQL workload and adds orders in a second database, to record what clients see besides their commits:
+ * generated keys, constraint errors, and the rows of transactions that roll back. The two races that matter are too
+ * narrow for random operations, so this load arranges them.
  */
 final class WithOrders implements Load {
     private static final String INSERT = "INSERT INTO orders (name) VALUES (?)";
@@ -34,7 +35,10 @@ final class WithOrders implements Load {
     /** The longest pause between an insert and its commit. A probe queues for the write lock meanwhile. */
     private static final int PAUSE_MILLIS_MAX = 20;
 
-    /** The time without an acknowledged order after which the leader may have changed. It is the nodes' election timeout. */
+    /**
+     * The time without an acknowledged order after which the leader may have changed. It is the nodes' election
+     * timeout.
+     */
     private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Load sql;
@@ -69,7 +73,10 @@ final class WithOrders implements Load {
         }
     }
 
-    /** Inserts an order, and probes for it between the insert and the commit. The probe then runs in the order's commit group, which a fault may keep from committing. */
+    /**
+     * Inserts an order, and probes for it between the insert and the commit. The probe then runs in the order's commit
+     * group, which a fault may keep from committing.
+     */
     private void probeDuringCommit(Worker worker) throws InterruptedException {
         String name = unique.value();
         Worker prober = worker.companion();
@@ -95,8 +102,8 @@ final class WithOrders implements Load {
     }
 
     /**
-     * Inserts an order and commits. After the first acknowledgement that follows a gap, all standby clients probe for the order. A paused leader that has been deposed
-     * thus finds several probes waiting when it resumes.
+     * Inserts an order and commits. After the first acknowledgement that follows a gap, all standby clients probe for
+     * the order. A paused leader that has been deposed thus finds several probes waiting when it resumes.
      */
     private void commitOrder(Worker worker, String name, Runnable beforeCommit) throws InterruptedException {
         Response acknowledged = worker.orders().transact(new WorkloadRequest.OrderInsert(name), connection -> {
@@ -167,7 +174,10 @@ final class WithOrders implements Load {
         });
     }
 
-    /** Runs a query and rolls back. A row counts at once; the lack of a row counts only after the rollback has confirmed that the read was current. */
+    /**
+     * Runs a query and rolls back. A row counts at once; the lack of a row counts only after the rollback has confirmed
+     * that the read was current.
+     */
     private static void query(Connection connection, String sql, String name, Consumer<Response> seen)
             throws SQLException {
         boolean found;
@@ -186,7 +196,10 @@ final class WithOrders implements Load {
         }
     }
 
-    /** Inserts the name and rolls back. A successful insert proves nothing, because its update count is provisional until a commit. */
+    /**
+     * Inserts the name and rolls back. A successful insert proves nothing, because its update count is provisional
+     * until a commit.
+     */
     private static void insertDuplicate(Connection connection, String name, Consumer<Response> seen)
             throws SQLException {
         connection.setAutoCommit(false);

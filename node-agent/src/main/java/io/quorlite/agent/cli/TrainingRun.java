@@ -32,9 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, then a
- * cluster, so that the JVM records the classes that they load. The launcher script runs it once per build; nodes and
- * commands then start in about half the time. The nodes stop when the JVM exits. Not thread-safe.
+ * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, then a cluster, so
+ * that the JVM records the classes that they load. The launcher script runs it once per build; nodes and commands then
+ * start in about half the time. The nodes stop when the JVM exits. Not thread-safe.
  *
  * <p>The archive stores classes roughly in load order, and only the pages that a process touches use memory. The
  * standalone node therefore runs first, so that the classes that a node needs are not interleaved with those of CLI
@@ -66,8 +66,8 @@ final class TrainingRun {
      * Creates the training run.
      *
      * @param directory the directory for the nodes' data; its path must be short, because it holds Unix sockets
-     * @param recordOnlyNodes whether CLI commands and clients run in separate processes, so that this JVM records only the
-     *     nodes' classes
+     * @param recordOnlyNodes whether CLI commands and clients run in separate processes, so that this JVM records only
+     *     the nodes' classes
      * @param err receives error messages; a failed step only leaves some classes out of the CDS archive
      */
     TrainingRun(Path directory, boolean recordOnlyNodes, PrintWriter err) {
@@ -79,8 +79,8 @@ final class TrainingRun {
     /**
      * Runs a standalone node and a cluster in this JVM, so that the JVM records their classes.
      *
-     * @param rounds the rounds of {@link TrainingWorkload#runRounds} that the cluster serves, so that the
-     *     JVM can also record method profiles; 0 for no workload
+     * @param rounds the rounds of {@link TrainingWorkload#runRounds} that the cluster serves, so that the JVM can also
+     *     record method profiles; 0 for no workload
      * @return false if any step failed; later steps run regardless
      */
     boolean run(int rounds) throws InterruptedException {

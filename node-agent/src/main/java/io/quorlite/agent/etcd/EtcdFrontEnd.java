@@ -164,7 +164,10 @@ final class EtcdFrontEnd implements FrontEnd {
                 timeout.isZero() ? KeepAlive.DEFAULT.timeout() : timeout);
     }
 
-    /** Empties a declared replica's directory if the others have a quorum. The leader then replaces the member, as after a lost volume. */
+    /**
+     * Empties a declared replica's directory if the others have a quorum. The leader then replaces the member, as after
+     * a lost volume.
+     */
     @Override
     public boolean replaceMember(String problem) throws IOException, InterruptedException {
         MemberIdentity own = IdentityFile.find(folder.root());

@@ -47,8 +47,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a member enters its cluster, by etcd's rules: a member with data resumes, and one without data founds a cluster or
- * joins the one that {@code member add} has prepared.
+ * How a member enters its cluster, by etcd's rules: a member with data resumes, and one without data founds a cluster
+ * or joins the one that {@code member add} has prepared.
  *
  * @param founders the members of a new cluster; empty if the member resumes or joins
  * @param invitation the ids of a joining member; otherwise null
@@ -124,8 +124,7 @@ record MemberBootstrap(
     /**
      * Handles {@code --initial-cluster-state=new}: founds the cluster, or joins it if a running peer shows that this
      * member was added again. A launcher such as a StatefulSet always passes that state, even to a member that was
-     * removed and added again.
-     * Peers that still run a cluster with another token are ignored.
+     * removed and added again. Peers that still run a cluster with another token are ignored.
      */
     private static MemberBootstrap foundOrRejoin(
             InitialCluster cluster, String token, EtcdPeerPort port, StartAction action, FounderRestore restore)

@@ -133,7 +133,10 @@ record TlsOptions(
         return load(flags, urls, dataDirectory, versions);
     }
 
-    /** Loads the certificates with which a member that listens without TLS dials the members that have moved to TLS. Returns null if the flags name none, or invalid ones. */
+    /**
+     * Loads the certificates with which a member that listens without TLS dials the members that have moved to TLS.
+     * Returns null if the flags name none, or invalid ones.
+     */
     @Nullable FileTls loadForDialing(FlagValues flags, Path dataDirectory) {
         if (!flags.isSet(certificate) && !flags.isOn(selfSigned)) {
             return null;
@@ -208,7 +211,10 @@ record TlsOptions(
         return new KeyPairFiles(certificateFile, keyFile);
     }
 
-    /** Returns the self-signed certificate from the place where etcd keeps it, and creates it if it is missing or corrupt. */
+    /**
+     * Returns the self-signed certificate from the place where etcd keeps it, and creates it if it is missing or
+     * corrupt.
+     */
     private KeyPairFiles selfSigned(FlagValues flags, List<EtcdUrl> urls, Path dataDirectory) throws IOException {
         Duration lifetime = Duration.ofDays(365 * flags.number(SELF_SIGNED_CERT_VALIDITY, 1, 1_000));
         Path directory = new DataFolder(dataDirectory).selfSigned(side);

@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A busy node, one with a high allocation rate, keeps much free space, because the young generation grows with the
  * old one. A quiet node keeps little. Each change between the two costs a full collection, which pauses requests and
- * watches, so a node under intermittent load keeps the larger heap. Once the load has ended ({@link LoadDecline}), the node also empties its caches
- * and keeps no free space. {@link HeapSizer} samples the heap and runs the collections. Does no I/O; not thread-safe.
+ * watches, so a node under intermittent load keeps the larger heap. Once the load has ended ({@link LoadDecline}), the
+ * node also empties its caches and keeps no free space. {@link HeapSizer} samples the heap and runs the collections.
+ * Does no I/O; not thread-safe.
  */
 final class HeapPolicy {
     private static final long BUSY_HEADROOM_BYTES = 64L << 20;
@@ -127,7 +128,9 @@ final class HeapPolicy {
                 && (now.usedBytes > target || (isBusy() && 2 * now.committedBytes < target));
     }
 
-    /** Returns whether to empty the caches now, before any collection that {@link #shouldCollect} has just requested. */
+    /**
+     * Returns whether to empty the caches now, before any collection that {@link #shouldCollect} has just requested.
+     */
     boolean shouldDropCaches() {
         return dropCaches;
     }

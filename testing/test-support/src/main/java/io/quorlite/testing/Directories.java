@@ -28,7 +28,10 @@ public final class Directories {
         }
     }
 
-    /** Returns the regular files below a directory. Unlike {@link Files#walk}, does not fail if a running member deletes a file meanwhile. */
+    /**
+     * Returns the regular files below a directory. Unlike {@link Files#walk}, does not fail if a running member deletes
+     * a file meanwhile.
+     */
     public static List<Path> files(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         try (Stream<Path> entries = Files.list(directory)) {

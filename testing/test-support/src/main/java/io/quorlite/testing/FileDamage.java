@@ -13,7 +13,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The ways in which a disk corrupts a file. The position is chosen among the bytes that are not zero, because logs and pages are mostly empty. */
+/**
+ * The ways in which a disk corrupts a file. The position is chosen among the bytes that are not zero, because logs and
+ * pages are mostly empty.
+ */
 public enum FileDamage {
     FLIPPED_BIT,
     ZEROED_BLOCK,

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 /**
  * Free ports for servers that a test is about to start.
  *
- * <p>The ports are below the kernel's ephemeral range, so no outgoing connection can take a port before its server starts or while its
- * server is down. Each Surefire fork has its own block of ports, and no port is returned twice. Thread-safe.
+ * <p>The ports are below the kernel's ephemeral range, so no outgoing connection can take a port before its server
+ * starts or while its server is down. Each Surefire fork has its own block of ports, and no port is returned twice.
+ * Thread-safe.
  */
 public final class FreePorts {
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");

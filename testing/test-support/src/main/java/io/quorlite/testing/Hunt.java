@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks a long variant of a test that searches for rare failures. Only the script {@code .ci/hunt} and
- * {@code ./mvnw verify -Phunt} run it.
+ * Marks a long variant of a test that searches for rare failures. Only the script {@code .ci/hunt} and {@code ./mvnw
+ * verify -Phunt} run it.
  */
 @Tag("hunt")
 @net.jqwik.api.Tag("hunt")

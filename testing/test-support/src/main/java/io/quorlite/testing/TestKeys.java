@@ -13,8 +13,8 @@ public final class TestKeys {
     private TestKeys() {}
 
     /**
-     * Returns a key pair of an algorithm such as {@code EC} or {@code RSA}. All tests of a JVM share one pair of each RSA algorithm, because
-     * the search for primes is slow without C2. Any other pair is new.
+     * Returns a key pair of an algorithm such as {@code EC} or {@code RSA}. All tests of a JVM share one pair of each
+     * RSA algorithm, because the search for primes is slow without C2. Any other pair is new.
      */
     public static KeyPair of(String algorithm) {
         return algorithm.startsWith("RSA")

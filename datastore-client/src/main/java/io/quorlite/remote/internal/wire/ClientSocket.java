@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A TCP or Unix socket with its own selector. A blocking socket has no write timeout, and closes if its thread is
- * interrupted, whereas an interrupt should only cancel the running statement.
- * Thread-safe, but only one thread may wait at a time.
+ * interrupted, whereas an interrupt should only cancel the running statement. Thread-safe, but only one thread may wait
+ * at a time.
  */
 final class ClientSocket implements ByteStream, AutoCloseable {
     private final SocketChannel channel;
@@ -81,7 +81,9 @@ final class ClientSocket implements ByteStream, AutoCloseable {
         return !source.hasRemaining();
     }
 
-    /** Waits until the socket is readable, is closed, or accepts the rest of an incomplete write. May return earlier. */
+    /**
+     * Waits until the socket is readable, is closed, or accepts the rest of an incomplete write. May return earlier.
+     */
     void await(long timeoutNanos) throws IOException, InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();

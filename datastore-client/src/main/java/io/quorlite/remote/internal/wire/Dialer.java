@@ -125,7 +125,9 @@ final class Dialer {
         }
     }
 
-    /** Returns the header line with the credentials that the JVM's authenticator has for the proxy, or an empty string. */
+    /**
+     * Returns the header line with the credentials that the JVM's authenticator has for the proxy, or an empty string.
+     */
     private static String credentials(InetSocketAddress proxy) {
         PasswordAuthentication known = Authenticator.requestPasswordAuthentication(
                 proxy.getHostString(),

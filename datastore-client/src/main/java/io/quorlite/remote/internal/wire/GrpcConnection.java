@@ -209,7 +209,10 @@ public final class GrpcConnection implements AutoCloseable {
         }
     }
 
-    /** Waits like {@link #await} for response headers that no message follows. With TLS, nginx 1.22 buffers such headers until it has another frame to send, so this method requests one at growing intervals. */
+    /**
+     * Waits like {@link #await} for response headers that no message follows. With TLS, nginx 1.22 buffers such headers
+     * until it has another frame to send, so this method requests one at growing intervals.
+     */
     public void awaitHeaders(Future<?> result, long timeoutNanos) throws InterruptedException, TimeoutException {
         long startNanos = System.nanoTime();
         for (long step = HEADERS_DELAY_NANOS; System.nanoTime() - startNanos + step < timeoutNanos; step *= 2) {

@@ -54,7 +54,9 @@ final class Hpack {
         block.writeBytes(bytes);
     }
 
-    /** Decodes a header block. Omits the headers that the static table names, except the status and the content type. */
+    /**
+     * Decodes a header block. Omits the headers that the static table names, except the status and the content type.
+     */
     static Map<String, String> decode(ByteBuffer block) throws ProtocolException {
         Map<String, String> headers = new HashMap<>();
         try {

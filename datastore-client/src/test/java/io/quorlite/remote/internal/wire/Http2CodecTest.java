@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what proxies may send, but gRPC's server does not. Frames are written in hex: length, type, flags, stream, payload. */
+/**
+ * Tests what proxies may send, but gRPC's server does not. Frames are written in hex: length, type, flags, stream,
+ * payload.
+ */
 class Http2CodecTest {
     private static final String SETTINGS = "000000 04 00 00000000";
 

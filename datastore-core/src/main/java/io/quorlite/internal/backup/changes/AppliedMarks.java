@@ -6,7 +6,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The times at which a member applied its recent log entries, which carry no time themselves. Never empty. Thread-safe. */
+/**
+ * The times at which a member applied its recent log entries, which carry no time themselves. Never empty. Thread-safe.
+ */
 final class AppliedMarks {
     /**
      * The precision, in milliseconds, with which the apply time of a log entry is recorded. It divides one second

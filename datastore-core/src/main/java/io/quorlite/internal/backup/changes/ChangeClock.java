@@ -12,7 +12,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A member's knowledge of when the log's entries were committed: its own observations, and the leader's {@link TimeMark}s. Thread-safe. */
+/**
+ * A member's knowledge of when the log's entries were committed: its own observations, and the leader's
+ * {@link TimeMark}s. Thread-safe.
+ */
 public final class ChangeClock {
     final AppliedMarks marks;
 

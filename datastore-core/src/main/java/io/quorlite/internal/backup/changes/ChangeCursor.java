@@ -19,7 +19,10 @@ final class ChangeCursor {
         this.marks = marks;
     }
 
-    /** Returns the index of the first applied change after {@code index}. An entry that the log no longer has counts as a change. */
+    /**
+     * Returns the index of the first applied change after {@code index}. An entry that the log no longer has counts as
+     * a change.
+     */
     synchronized OptionalLong firstAfter(long index) {
         if (index < unchangedFrom || index > unchangedTo) {
             unchangedFrom = index;

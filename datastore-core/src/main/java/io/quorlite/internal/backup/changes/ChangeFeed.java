@@ -33,8 +33,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a member's committed changes for a continuous backup. The Raft log is the only buffer, and the apply thread only notes the time, so a
- * slow consumer cannot delay clients. A member has at most one open feed. Thread-safe.
+ * Writes a member's committed changes for a continuous backup. The Raft log is the only buffer, and the apply thread
+ * only notes the time, so a slow consumer cannot delay clients. A member has at most one open feed. Thread-safe.
  */
 public final class ChangeFeed implements AutoCloseable {
     /**
@@ -151,7 +151,9 @@ public final class ChangeFeed implements AutoCloseable {
         return position;
     }
 
-    /** Notes that the entries up to {@code index} are backed up, and retains the later ones in the log, within limits. */
+    /**
+     * Notes that the entries up to {@code index} are backed up, and retains the later ones in the log, within limits.
+     */
     public synchronized void consumed(long index) {
         consumedIndex = index;
         retain();
@@ -175,8 +177,8 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     /**
-     * Returns the first entry after {@code index} that can change the content of a backup, or empty if there is none. An entry that the log no
-     * longer has counts as a change.
+     * Returns the first entry after {@code index} that can change the content of a backup, or empty if there is none.
+     * An entry that the log no longer has counts as a change.
      */
     public OptionalLong firstChangeAfter(long index) {
         return index < appliedIndex() ? unconsumed.firstAfter(index) : OptionalLong.empty();
@@ -191,10 +193,12 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     /**
-     * Writes a segment that starts after the entry {@code index}. Returns null if there is no later entry. Does not close {@code out}.
+     * Writes a segment that starts after the entry {@code index}. Returns null if there is no later entry. Does not
+     * close {@code out}.
      *
      * @param history an ID of the cluster's Raft log; a replay accepts only segments with the ID of its base backup
-     * @param stateHash the state hash after the entry {@code index}, as the previous segment recorded it; null if unknown
+     * @param stateHash the state hash after the entry {@code index}, as the previous segment recorded it; null if
+     *     unknown
      * @param markWait how long to wait for the leader's time mark, before this member's own times are used
      */
     public @Nullable Written writeSegment(
@@ -212,7 +216,8 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     /**
-     * Writes a base backup, throttled while clients are writing. Only one call may be in progress. Does not close {@code out}.
+     * Writes a base backup, throttled while clients are writing. Only one call may be in progress. Does not close
+     * {@code out}.
      *
      * @param markWait see {@link #writeSegment}
      */
@@ -392,8 +397,8 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     /**
-     * Compares a stored segment with the entries that this member has applied. Every process gives its commands random IDs, so two logs that have
-     * the same commands at an index have the same entries before it.
+     * Compares a stored segment with the entries that this member has applied. Every process gives its commands random
+     * IDs, so two logs that have the same commands at an index have the same entries before it.
      */
     public Comparison compare(InputStream segment) throws IOException {
         DataInputStream in = new DataInputStream(new BufferedInputStream(segment, BUFFER_BYTES));

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * entries  for each: 1, or 2 and the state hash after the entry; index, term, time, length, commands. Then 0.
  * </pre>
  *
- * <p>A record with the index 0 is a <em>note</em>, whose term is its kind. Release 0.3 skips notes as entries that it has already applied.
+ * <p>A record with the index 0 is a <em>note</em>, whose term is its kind. Release 0.3 skips notes as entries that it
+ * has already applied.
  *
  * <pre>
  * kind 1   the state hash after the entry that precedes the stream's first entry
@@ -72,7 +73,8 @@ final class ChangeFormat {
      * A log entry in a stream.
      *
      * @param millis a time at which the entry had been committed
-     * @param earliestMillis {@link #EXACT}, {@link #BY_UPLOADER}, or a time before which the entry was not committed, which may be 0
+     * @param earliestMillis {@link #EXACT}, {@link #BY_UPLOADER}, or a time before which the entry was not committed,
+     *     which may be 0
      * @param stateHash the member's state hash after the entry; null if it was not recorded
      * @param predecessorHash the state hash before the entry; null if it was not recorded
      */

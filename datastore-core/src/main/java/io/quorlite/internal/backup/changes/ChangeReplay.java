@@ -30,8 +30,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds a cluster's data from a base backup and the segments after it, with the state machines that the members ran. Needs the heap for the
- * key index. Not thread-safe.
+ * Rebuilds a cluster's data from a base backup and the segments after it, with the state machines that the members ran.
+ * Needs the heap for the key index. Not thread-safe.
  */
 public final class ChangeReplay implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
@@ -125,7 +125,8 @@ public final class ChangeReplay implements AutoCloseable {
      * Applies the new entries of a segment, up to {@code point}. Returns whether {@code point} was reached. After that,
      * the caller may only apply a segment that holds the same log entries with different timestamps.
      *
-     * @param segment a stream whose integrity the caller has already verified, because this method may stop before its end
+     * @param segment a stream whose integrity the caller has already verified, because this method may stop before its
+     *     end
      * @throws DamagedBackupException if the segment does not continue the entries applied so far
      * @throws HashMismatchException if the state differs from one that the segment has recorded
      */
@@ -276,12 +277,17 @@ public final class ChangeReplay implements AutoCloseable {
         return millis;
     }
 
-    /** Describes the first difference between the replayed state and a state hash in the streams, or returns null if there was none. */
+    /**
+     * Describes the first difference between the replayed state and a state hash in the streams, or returns null if
+     * there was none.
+     */
     public @Nullable String mismatch() {
         return mismatch;
     }
 
-    /** Ends the replay, and writes its state as a backup file whose creation time is that of the last applied change. */
+    /**
+     * Ends the replay, and writes its state as a backup file whose creation time is that of the last applied change.
+     */
     public Backup finish(Path file) throws IOException {
         StorePosition position = replica.position();
         return guarded(() -> {

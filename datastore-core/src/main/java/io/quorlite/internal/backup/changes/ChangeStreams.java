@@ -20,9 +20,7 @@ public final class ChangeStreams {
     /** The cluster and the Raft log that a stream belongs to. */
     public record Owner(long clusterId, String history) {}
 
-    /**
-     * A source of a segment's content. If the segment is corrupt, the opened stream throws when it reaches its end.
-     */
+    /** A source of a segment's content. If the segment is corrupt, the opened stream throws when it reaches its end. */
     public interface Segment {
         InputStream open() throws IOException;
     }
@@ -64,7 +62,8 @@ public final class ChangeStreams {
     /**
      * Writes consecutive segments as one, with all their times and hashes. Does not close {@code out}.
      *
-     * @throws DamagedBackupException if the segments do not hold exactly the entries from {@code firstIndex} to {@code lastIndex} of one log
+     * @throws DamagedBackupException if the segments do not hold exactly the entries from {@code firstIndex} to
+     *     {@code lastIndex} of one log
      */
     public static void merge(List<Segment> segments, long firstIndex, long lastIndex, OutputStream out)
             throws IOException {

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The times of a range of log entries, collected from the {@link TimeMark}s in and after that range. Does no I/O. Not thread-safe. */
+/**
+ * The times of a range of log entries, collected from the {@link TimeMark}s in and after that range. Does no I/O. Not
+ * thread-safe.
+ */
 final class EntryTimes {
     /**
      * The time of an entry.

@@ -17,8 +17,8 @@ public final class LoggedData {
     private LoggedData() {}
 
     /**
-     * Writes an etcd snapshot that includes the log entries that the member has not applied, committed or not. Needs the
-     * heap for the key index, and space for a copy of the database beside {@code file}.
+     * Writes an etcd snapshot that includes the log entries that the member has not applied, committed or not. Needs
+     * the heap for the key index, and space for a copy of the database beside {@code file}.
      */
     public static void writeEtcdSnapshot(StoppedDirectory member, Path file) throws IOException {
         Path copy = file.resolveSibling(file.getFileName() + ".sqlite");

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A member's state machines without a Raft group, which apply log entries on the calling thread. Not thread-safe; the thread needs a large stack. */
+/**
+ * A member's state machines without a Raft group, which apply log entries on the calling thread. Not thread-safe; the
+ * thread needs a large stack.
+ */
 final class OfflineReplica implements AutoCloseable {
     private static final int SWEEP_ROWS = 10_000;
 
@@ -64,8 +67,8 @@ final class OfflineReplica implements AutoCloseable {
     /**
      * Applies an entry, and returns whether it has a {@linkplain ClientChanges client's change}.
      *
-     * @param revisionMax the remaining commands of the entry are skipped after this revision is reached, and the replica then accepts no
-     *     further entry
+     * @param revisionMax the remaining commands of the entry are skipped after this revision is reached, and the
+     *     replica then accepts no further entry
      */
     boolean apply(CommittedEntry entry, long revisionMax) throws IOException {
         Effects effects = new Effects(entry, revisionMax);

@@ -3,9 +3,11 @@ package io.quorlite.internal.backup.changes;
 /**
  * The point at which a replay of changes stops. A limit that is not set is {@code Long.MAX_VALUE}.
  *
- * @param millis the replay omits the first change from {@code firstIndex} on that was committed after this time, and all later entries
+ * @param millis the replay omits the first change from {@code firstIndex} on that was committed after this time, and
+ *     all later entries
  * @param revision the replay ends with the command that created this revision
- * @param firstIndex the first log entry whose time counts; earlier entries have the time of another clock, and are always applied
+ * @param firstIndex the first log entry whose time counts; earlier entries have the time of another clock, and are
+ *     always applied
  * @param lastIndex the replay omits the first change after this log entry, and all later entries
  */
 public record RecoveryPoint(long millis, long revision, long firstIndex, long lastIndex) {

@@ -15,12 +15,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times at which the leader applied the log entries since the previous time mark. The leader writes the mark to the log as a system record, so
- * that every uploader gives an entry the same time, however late the upload is. Release 0.3 applies the record without reading it.
+ * The times at which the leader applied the log entries since the previous time mark. The leader writes the mark to the
+ * log as a system record, so that every uploader gives an entry the same time, however late the upload is. Release 0.3
+ * applies the record without reading it.
  *
  * @param history the ID of the log, as in {@link ChangeFormat.Origin}
  * @param process a random ID of the leader's {@link ChangeFeed}
- * @param term the leader's term. The leader saw only the entries of this term commit, and may have applied earlier ones long after their commit
+ * @param term the leader's term. The leader saw only the entries of this term commit, and may have applied earlier ones
+ *     long after their commit
  * @param clockOffset see {@link AppliedMark#clockOffset}
  * @param previousIndex the last entry that the previous mark covers; 0 for the first mark
  * @param slots in log order; never empty

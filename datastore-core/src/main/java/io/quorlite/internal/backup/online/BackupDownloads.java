@@ -72,9 +72,7 @@ public final class BackupDownloads {
         }
     }
 
-    /**
-     * @param staging a directory on the member's disk, which is cleaned at startup
-     */
+    /** @param staging a directory on the member's disk, which is cleaned at startup */
     public BackupDownloads(Path staging, LongSupplier nanoClock) {
         this.staging = staging;
         this.nanoClock = nanoClock;

@@ -91,7 +91,10 @@ public final class PreRestoreData {
         }
     }
 
-    /** Repeats the conversion after {@code released} completes, because a hung SQL statement locks an old file until then. */
+    /**
+     * Repeats the conversion after {@code released} completes, because a hung SQL statement locks an old file until
+     * then.
+     */
     public void retryAfter(CompletableFuture<?> released) {
         if (!released.isDone()) {
             hungStatements = released;
@@ -163,7 +166,9 @@ public final class PreRestoreData {
         }
     }
 
-    /** Saves the intact keys. Corruption is a common reason for a restore, and the newest writes may exist nowhere else. */
+    /**
+     * Saves the intact keys. Corruption is a common reason for a restore, and the newest writes may exist nowhere else.
+     */
     private void salvage(Path replaced) throws IOException {
         Path copy = directory.staging().resolve("pre-restore.db");
         try {
@@ -185,7 +190,10 @@ public final class PreRestoreData {
         }
     }
 
-    /** Writes a backup of the key-value database {@code keys}, and of the SQL databases that were kept with {@code replaced}. */
+    /**
+     * Writes a backup of the key-value database {@code keys}, and of the SQL databases that were kept with
+     * {@code replaced}.
+     */
     private void write(Path keys, Path replaced, List<String> lostKeys) throws IOException {
         StoreFile.recordAuthState(keys);
         Throttle throttle = backups.throttle();

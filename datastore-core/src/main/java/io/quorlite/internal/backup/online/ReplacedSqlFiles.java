@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 
-/** Verifies the SQL databases that an online restore replaced, before they lose their checksums in a backup. Stateless. */
+/**
+ * Verifies the SQL databases that an online restore replaced, before they lose their checksums in a backup. Stateless.
+ */
 final class ReplacedSqlFiles {
     private static final Logger log = Loggers.getLogger(ReplacedSqlFiles.class);
 

@@ -257,7 +257,10 @@ public final class RestoreCalls {
         }
     }
 
-    /** Sends a converted copy of the backup. The copy borrows the disk space that the preflight has confirmed for the loaded data. */
+    /**
+     * Sends a converted copy of the backup. The copy borrows the disk space that the preflight has confirmed for the
+     * loaded data.
+     */
     private Staging sendWithPageFormat(long id, Path file, BackupFiles.Verified original, LongConsumer sent)
             throws IOException {
         Path copy = staging.resolve("restore-with-pages");

@@ -55,7 +55,10 @@ final class TreeWriter {
          */
         private static final int BRANCHES_MIN = 2;
 
-        /** The elements that share a leaf even if they overflow its page, as in bbolt. A leaf for each would be up to half empty. */
+        /**
+         * The elements that share a leaf even if they overflow its page, as in bbolt. A leaf for each would be up to
+         * half empty.
+         */
         private static final int LEAF_ELEMENTS_MIN = 4;
 
         private final PageOutput output;

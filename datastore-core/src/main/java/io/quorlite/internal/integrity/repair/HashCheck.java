@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 /**
  * Detects diverged replicas. Each follower periodically sends its hashes to the leader, which responds whether that
  * follower has diverged. If members differ and no majority shows which one is wrong, the leader raises the CORRUPT
- * alarm, which blocks all changes until the difference is resolved. {@link io.quorlite.internal.integrity} has the rules.
- * Thread-safe; no method blocks.
+ * alarm, which blocks all changes until the difference is resolved. {@link io.quorlite.internal.integrity} has the
+ * rules. Thread-safe; no method blocks.
  */
 public final class HashCheck {
     public static final long TICK_MILLIS = 5_000;

@@ -43,8 +43,10 @@ public record HashRequest(long memberId, Hashes hashes) {
             return response.array();
         }
 
-        /** Decodes a response. An unrecognized response, for example from a later version, is treated as saying nothing about
-         * whether the data has diverged. */
+        /**
+         * Decodes a response. An unrecognized response, for example from a later version, is treated as saying nothing
+         * about whether the data has diverged.
+         */
         static Response decode(byte[] response) {
             if (response.length < BYTES_MIN || response[0] != JUDGED) {
                 return NONE;

@@ -179,7 +179,10 @@ public final class Integrity implements AutoCloseable {
         }
     }
 
-    /** Returns whether {@code thrown} reports a corrupt row with which the only voter keeps serving, and records that row. */
+    /**
+     * Returns whether {@code thrown} reports a corrupt row with which the only voter keeps serving, and records that
+     * row.
+     */
     public boolean tolerates(Throwable thrown) {
         return thrown instanceof CorruptDatabaseException corruption
                 && isOnlyVoter()

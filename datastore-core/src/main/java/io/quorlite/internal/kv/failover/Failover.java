@@ -69,7 +69,9 @@ public final class Failover {
         return now.term() > term || (now.term() == term && !now.known());
     }
 
-    /** Returns whether a command that cannot take effect may be proposed again. A leader's decision ends with its term. */
+    /**
+     * Returns whether a command that cannot take effect may be proposed again. A leader's decision ends with its term.
+     */
     public static boolean mayRepeat(Command command) {
         return !(command instanceof Command.InTerm);
     }
@@ -121,7 +123,9 @@ public final class Failover {
         });
     }
 
-    /** Starts looking in the log for the receipt of an SQL call that is about to be sent to the leader of {@code term}. */
+    /**
+     * Starts looking in the log for the receipt of an SQL call that is about to be sent to the leader of {@code term}.
+     */
     public TrackedCall track(long callId, long term) {
         TrackedCall call = new TrackedCall(callId, term);
         calls.put(callId, call);

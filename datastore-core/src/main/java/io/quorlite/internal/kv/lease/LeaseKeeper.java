@@ -54,9 +54,7 @@ public final class LeaseKeeper {
 
     private volatile long term; // the term in which this member leads, or 0
 
-    /**
-     * @param table supplies the current lease table, which is a new object after a snapshot is installed
-     */
+    /** @param table supplies the current lease table, which is a new object after a snapshot is installed */
     public LeaseKeeper(
             Replication replication,
             AppliedBarriers barriers,

@@ -20,9 +20,7 @@ public final class AuthenticatedProposer {
     private final Supplier<AuthState> auth;
     private final ClusterVersion version;
 
-    /**
-     * @param auth supplies the users and roles as applied on this member
-     */
+    /** @param auth supplies the users and roles as applied on this member */
     public AuthenticatedProposer(Proposer proposer, Supplier<AuthState> auth, ClusterVersion version) {
         this.proposer = proposer;
         this.auth = auth;

@@ -64,9 +64,7 @@ final class PendingCommands {
         queue(command);
     }
 
-    /**
-     * Queues a command for sending to the Raft log: either a new command, or one whose log entry can never commit.
-     */
+    /** Queues a command for sending to the Raft log: either a new command, or one whose log entry can never commit. */
     void queue(Pending command) {
         command.entry = null;
         waiting.put(command.sequence(), command);

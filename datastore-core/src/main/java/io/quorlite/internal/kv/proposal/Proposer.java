@@ -32,9 +32,9 @@ import org.slf4j.Logger;
  * Proposes commands to the Raft log and completes their futures when they are applied.
  *
  * <p>Queued commands are batched into one entry. There is no batching timer: a command is sent immediately if fewer
- * than {@link #IN_FLIGHT_MAX} entries are in flight and the {@link BatchingPolicy} agrees, and otherwise when one of them
- * is applied. A {@link RequestLoop} first reads the other requests that have arrived. The caller of {@link #propose} or
- * the apply thread does the sending, one thread at a time, so commands are sent in arrival order.
+ * than {@link #IN_FLIGHT_MAX} entries are in flight and the {@link BatchingPolicy} agrees, and otherwise when one of
+ * them is applied. A {@link RequestLoop} first reads the other requests that have arrived. The caller of
+ * {@link #propose} or the apply thread does the sending, one thread at a time, so commands are sent in arrival order.
  *
  * <p>A command that never entered a log is resent until its deadline, or rejected. The outcome of a sent command is
  * unknown until it is applied. If an entry of a later term is applied first, that copy can never commit, and the
@@ -186,7 +186,9 @@ public final class Proposer {
         return id.origin() == origin;
     }
 
-    /** Notes when the apply thread began the batch that it reports to {@link #applied} next. Only that thread calls it. */
+    /**
+     * Notes when the apply thread began the batch that it reports to {@link #applied} next. Only that thread calls it.
+     */
     public void applying(long begunNanos) {
         applyBegunNanos = begunNanos;
     }

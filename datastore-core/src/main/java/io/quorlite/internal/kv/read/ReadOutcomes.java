@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadOutcomes {
     private final Consumer<Throwable> fatal;
 
-    /**
-     * @param fatal receives unexpected errors, such as an unreadable or corrupt database
-     */
+    /** @param fatal receives unexpected errors, such as an unreadable or corrupt database */
     ReadOutcomes(Consumer<Throwable> fatal) {
         this.fatal = fatal;
     }

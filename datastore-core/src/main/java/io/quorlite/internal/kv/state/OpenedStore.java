@@ -14,7 +14,10 @@ import java.util.List;
 
 /** A database and the state machine built from it, which are always replaced together. */
 record OpenedStore(Store store, KvStateMachine machine) {
-    /** Builds the state machine of a newly opened store. Abandons the store on failure, such as if it belongs to another cluster. */
+    /**
+     * Builds the state machine of a newly opened store. Abandons the store on failure, such as if it belongs to another
+     * cluster.
+     */
     static OpenedStore of(Store store, Path file, long clusterId, List<Bytes> trackedPrefixes) throws IOException {
         try {
             requireCluster(store, file, clusterId);

@@ -17,7 +17,9 @@ import java.nio.file.Path;
  * @param length the size of both parts, in bytes
  */
 public record PinnedSnapshot(PinnedFile keys, Path rest, long length, long appliedIndex) implements Closeable {
-    /** Fills the remaining part of the heap buffer {@code target} with the snapshot's bytes from {@code offset} onward. */
+    /**
+     * Fills the remaining part of the heap buffer {@code target} with the snapshot's bytes from {@code offset} onward.
+     */
     public void read(ByteBuffer target, long offset) throws IOException {
         int limit = target.limit();
         int ofKeys = (int) Math.min(target.remaining(), Math.max(0, keys.length() - offset));

@@ -189,8 +189,8 @@ public final class StoreSnapshots {
     }
 
     /**
-     * Appends the SQL databases to the file {@code copy} through {@code writer}, and closes the writer. Returns false if one is missing, because it was just dropped or is
-     * being created.
+     * Appends the SQL databases to the file {@code copy} through {@code writer}, and closes the writer. Returns false
+     * if one is missing, because it was just dropped or is being created.
      */
     private boolean addDatabases(
             BundleWriter writer, Path copy, SortedMap<Long, String> names, long index, Purpose purpose)
@@ -271,7 +271,10 @@ public final class StoreSnapshots {
         install(copy, keys, Throttle.none());
     }
 
-    /** Installs a snapshot as {@link #install(Path, Installation)} does, and unpacks its SQL databases at the pace of {@code throttle}. */
+    /**
+     * Installs a snapshot as {@link #install(Path, Installation)} does, and unpacks its SQL databases at the pace of
+     * {@code throttle}.
+     */
     public void install(Path copy, Installation keys, Throttle throttle) throws IOException {
         databases.replace(unpack(copy, databases::stagingPath, throttle));
         keys.install(copy);

@@ -271,7 +271,9 @@ public final class StoreState implements AutoCloseable {
         install(copy, Throttle.none());
     }
 
-    /** Replaces the database as {@link #install(Path)} does, and verifies the snapshot at the pace of {@code throttle}. */
+    /**
+     * Replaces the database as {@link #install(Path)} does, and verifies the snapshot at the pace of {@code throttle}.
+     */
     public void install(Path copy, Throttle throttle) throws IOException {
         install(target -> stores.install(copy, target, throttle));
     }
@@ -523,7 +525,10 @@ public final class StoreState implements AutoCloseable {
         return opened.machine().commitGroupCounts();
     }
 
-    /** Returns the ids of the SQL databases whose next commit group has some of its chunks in the log, but not its last. Only for the apply thread. */
+    /**
+     * Returns the ids of the SQL databases whose next commit group has some of its chunks in the log, but not its last.
+     * Only for the apply thread.
+     */
     public SortedSet<Long> sqlIncompleteGroups() {
         return opened.machine().incompleteCommitGroups();
     }

@@ -32,7 +32,10 @@ public record CallerWatches(Caller caller, Supplier<AuthState> auth, Supplier<Sy
         return refusal(established(), rights -> rights.requireRead(keys));
     }
 
-    /** Returns the caller with a login that lasts as long as its user. As in etcd, existing watches outlive a password change. */
+    /**
+     * Returns the caller with a login that lasts as long as its user. As in etcd, existing watches outlive a password
+     * change.
+     */
     private Caller established() {
         return caller instanceof Caller.User user && (auth.get().isCurrent(user) || !isRecreated(user))
                 ? new Caller.User(user.name(), Long.MAX_VALUE)
@@ -48,8 +51,7 @@ public record CallerWatches(Caller caller, Supplier<AuthState> auth, Supplier<Sy
 
     /**
      * Returns the error that closes the whole stream, or null if the caller is still authenticated. A client that
-     * connected before authentication was enabled can then authenticate and resume its
-     * watches.
+     * connected before authentication was enabled can then authenticate and resume its watches.
      */
     @Override
     public @Nullable RuntimeException end() {

@@ -13,7 +13,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
-/** Compacts the history beyond its retention while this member is the leader, and warns if nothing compacts the history. Thread-safe; does not block. */
+/**
+ * Compacts the history beyond its retention while this member is the leader, and warns if nothing compacts the history.
+ * Thread-safe; does not block.
+ */
 public final class AutoCompaction {
     public static final long TICK_MILLIS = 100;
 

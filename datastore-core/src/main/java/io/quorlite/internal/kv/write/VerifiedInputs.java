@@ -14,7 +14,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a write that depends on a corrupt row out of the only voter's log. That voter could not apply the entry, and must not guess its effect, because a backup or a later member applies the entry to the intact row. Later writes wait for a check that reads the disk, so all writes keep their order. Thread-safe. */
+/**
+ * Keeps a write that depends on a corrupt row out of the only voter's log. That voter could not apply the entry, and
+ * must not guess its effect, because a backup or a later member applies the entry to the intact row. Later writes wait
+ * for a check that reads the disk, so all writes keep their order. Thread-safe.
+ */
 final class VerifiedInputs {
     private static final int WAITING_MAX = 10_000;
     private static final CompletableFuture<?> NO_CHECK = CompletableFuture.completedFuture(true);

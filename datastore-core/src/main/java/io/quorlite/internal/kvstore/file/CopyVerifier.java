@@ -52,7 +52,10 @@ public final class CopyVerifier {
         return verify(copy, throttle, IGNORE);
     }
 
-    /** Verifies a copy like {@link #verify(Path, Throttle)}, and passes each history row to {@code rows}. Without a throttle, a second thread checks the b-trees meanwhile. */
+    /**
+     * Verifies a copy like {@link #verify(Path, Throttle)}, and passes each history row to {@code rows}. Without a
+     * throttle, a second thread checks the b-trees meanwhile.
+     */
     public static CopiedDatabase verify(Path copy, Throttle throttle, HeadScan.Visitor rows) throws IOException {
         CopiedDatabase metadata = readMetadata(copy);
         if (!throttle.isNone()) {

@@ -31,7 +31,10 @@ public final class IndexSize {
 
     private IndexSize() {}
 
-    /** Returns the heap bytes of {@code keys} keys whose lengths sum to {@code keyBytes}, with {@code versions} versions in total. */
+    /**
+     * Returns the heap bytes of {@code keys} keys whose lengths sum to {@code keyBytes}, with {@code versions} versions
+     * in total.
+     */
     public static long of(long keys, long keyBytes, long versions) {
         return keys * KEY_BYTES + keyBytes + versions * VERSION_BYTES;
     }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Most keys have one version. Their array has only two elements, and the upper half of {@code versions[0]} holds the
  * version's bytes, so that the size costs no heap.
  *
- * <p>Growing and trimming create a new array. A reader that still holds the old array sees a slightly earlier state, as if
- * it had run a moment sooner.
+ * <p>Growing and trimming create a new array. A reader that still holds the old array sees a slightly earlier state, as
+ * if it had run a moment sooner.
  */
 public final class KeyHistory {
     private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(long[].class);
@@ -66,7 +66,8 @@ public final class KeyHistory {
     }
 
     /**
-     * Copies a version's metadata to {@code row}, without a value. Returns false if the index lacks some of it, because the version has a lease or is not the newest. Any thread may call it.
+     * Copies a version's metadata to {@code row}, without a value. Returns false if the index lacks some of it, because
+     * the version has a lease or is not the newest. Any thread may call it.
      *
      * @param packed the revision of a version that is visible to the caller
      */
@@ -103,7 +104,9 @@ public final class KeyHistory {
                 : (int) (array[capacity(array) + 1 + (at - 1) / 2] >>> ((at - 1) % 2 * Integer.SIZE));
     }
 
-    /** Returns a new array for at least {@code capacity} entries, with the entries from the array index {@code from} on. */
+    /**
+     * Returns a new array for at least {@code capacity} entries, with the entries from the array index {@code from} on.
+     */
     private static long[] copy(long[] array, int from, int capacity) {
         long[] copy = new long[capacity == 1 ? 2 : 2 + (capacity + 1) / 2 * 3];
         int n = (int) array[0];

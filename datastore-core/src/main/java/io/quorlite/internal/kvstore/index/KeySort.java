@@ -27,7 +27,10 @@ final class KeySort {
 
     private static final long NUMBER_MASK = (1L << NUMBER_BITS) - 1;
 
-    /** The entries {@code from} (inclusive) to {@code to} (exclusive), whose keys begin with the same {@code depth} bytes. */
+    /**
+     * The entries {@code from} (inclusive) to {@code to} (exclusive), whose keys begin with the same {@code depth}
+     * bytes.
+     */
     private record Tie(int from, int to, int depth) {}
 
     private KeySort() {}

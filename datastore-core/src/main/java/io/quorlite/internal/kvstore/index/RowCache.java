@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *              value length (4)  value
  * </pre>
  *
- * Records do not cross slabs. One thread appends at a time. Readers take no lock: they copy a record and then
- * check whether its slab was evicted in the meantime. The appender publishes an eviction before it reuses the slab.
+ * Records do not cross slabs. One thread appends at a time. Readers take no lock: they copy a record and then check
+ * whether its slab was evicted in the meantime. The appender publishes an eviction before it reuses the slab.
  */
 public final class RowCache implements ProcessCaches.Cache {
     static final int SLAB_BYTES = 1 << 20;

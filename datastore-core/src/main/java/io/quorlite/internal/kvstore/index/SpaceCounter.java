@@ -2,7 +2,9 @@ package io.quorlite.internal.kvstore.index;
 
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 
-/** A running {@link SpaceUsage}. One thread adds to it; any thread may read it, but not its three numbers atomically. */
+/**
+ * A running {@link SpaceUsage}. One thread adds to it; any thread may read it, but not its three numbers atomically.
+ */
 final class SpaceCounter {
     private static final AtomicLongFieldUpdater<SpaceCounter> KEYS =
             AtomicLongFieldUpdater.newUpdater(SpaceCounter.class, "keys");

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and decodes the leaf pages of tables; see https://sqlite.org/fileformat.html. Uses the pointer map instead of the b-trees, so a corrupt schema or interior page hides no row. */
+/**
+ * Finds and decodes the leaf pages of tables; see https://sqlite.org/fileformat.html. Uses the pointer map instead of
+ * the b-trees, so a corrupt schema or interior page hides no row.
+ */
 final class LeafPages {
     private static final byte TABLE_LEAF = 13;
     private static final int CELL_COUNT_AT = 3;

@@ -16,9 +16,15 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The records in one version of a corrupt database that pass their checksums. Corrects a single flipped bit near the start of a record. */
+/**
+ * The records in one version of a corrupt database that pass their checksums. Corrects a single flipped bit near the
+ * start of a record.
+ */
 final class RecordScan {
-    /** The bytes in which a flipped bit is sought. Other corruption passes one of the attempts with a probability of 2 in a million. */
+    /**
+     * The bytes in which a flipped bit is sought. Other corruption passes one of the attempts with a probability of 2
+     * in a million.
+     */
     private static final int CORRECTED_BYTES = 1024;
 
     /** The number of corrupt records after which no more corrections are attempted. */

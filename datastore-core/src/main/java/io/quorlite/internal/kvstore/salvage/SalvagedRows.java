@@ -20,7 +20,10 @@ import java.sql.Statement;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The history rows of a corrupt database, sorted in a temporary SQLite file. A row whose value is lost has NULL there. Not thread-safe. */
+/**
+ * The history rows of a corrupt database, sorted in a temporary SQLite file. A row whose value is lost has NULL there.
+ * Not thread-safe.
+ */
 final class SalvagedRows implements AutoCloseable {
     private final Connection connection;
     private final PreparedStatement insert;
@@ -58,7 +61,9 @@ final class SalvagedRows implements AutoCloseable {
         }
     }
 
-    /** Adds the missing rows that the saved index names, without their values, and adds their checksums to {@code sum}. */
+    /**
+     * Adds the missing rows that the saved index names, without their values, and adds their checksums to {@code sum}.
+     */
     void addHeads(SavedIndex index, PositionRow meta, RecordSum sum) throws IOException, SQLException {
         index.visitUnverified((packed, key, created, version, lease, length, checksum) -> add(
                 new RecordScan.Row(
@@ -102,7 +107,10 @@ final class SalvagedRows implements AutoCloseable {
         return gaps;
     }
 
-    /** Writes the version of each key at {@code revision}. Returns the keys whose value is lost, with their revisions. They get an empty value if {@code keepsLost}, and are omitted otherwise. */
+    /**
+     * Writes the version of each key at {@code revision}. Returns the keys whose value is lost, with their revisions.
+     * They get an empty value if {@code keepsLost}, and are omitted otherwise.
+     */
     SortedMap<Bytes, Long> writeNewest(StoreFileWriter store, long revision, boolean keepsLost) throws SQLException {
         SortedMap<Bytes, Long> lost = new TreeMap<>();
         try (Statement statement = connection.createStatement();

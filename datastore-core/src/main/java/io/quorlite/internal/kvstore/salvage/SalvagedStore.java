@@ -20,17 +20,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
-/** A new key-value database with the newest intact records of a corrupt one. Its history is compacted.
+/**
+ * A new key-value database with the newest intact records of a corrupt one. Its history is compacted.
  *
  * @param appliedIndex the log entry up to which the database has the data; -1 if unknown
  * @param lostValues the keys whose value is lost, with their revisions
  * @param unidentified the number of lost records of which not even the name is known; -1 if that number is unknown
- * @param gaps the first and last revisions of the ranges in which such records are known to be */
+ * @param gaps the first and last revisions of the ranges in which such records are known to be
+ */
 public record SalvagedStore(
         long appliedIndex, SortedMap<Bytes, Long> lostValues, long unidentified, SortedMap<Long, Long> gaps) {
-    /** Writes {@code target}, and only reads {@code source}. Writes nothing if the log alone has all data.
+    /**
+     * Writes {@code target}, and only reads {@code source}. Writes nothing if the log alone has all data.
      *
-     * @param replayableFrom whether the log has all entries after an index */
+     * @param replayableFrom whether the log has all entries after an index
+     */
     public static SalvagedStore of(Path source, Path target, LongPredicate replayableFrom) throws IOException {
         try (WalFrames frames = WalFrames.of(source)) {
             List<RecordScan> scans = new ArrayList<>();

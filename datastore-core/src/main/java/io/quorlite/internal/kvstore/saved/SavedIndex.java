@@ -334,7 +334,9 @@ public final class SavedIndex {
         return DatabaseFiles.sibling(database, suffix);
     }
 
-    /** Visits the heads in the intact blocks at the start of the file, including those of deleted rows. Changes nothing. */
+    /**
+     * Visits the heads in the intact blocks at the start of the file, including those of deleted rows. Changes nothing.
+     */
     public void visitUnverified(HeadScan.Visitor visitor) throws IOException {
         if (Files.exists(path(HEADS))) {
             try (HeadFile file = new HeadFile(path(HEADS))) {

@@ -14,8 +14,9 @@ import org.sqlite.core.DB;
 /**
  * Reads and verifies history rows, without their values.
  *
- * <p>Without a saved index, this scan dominates startup time, and it runs before the JIT compiler has warmed up. It therefore reads columns
- * through the driver's low-level SQLite interface, because JDBC would allocate an object per column. Single use.
+ * <p>Without a saved index, this scan dominates startup time, and it runs before the JIT compiler has warmed up. It
+ * therefore reads columns through the driver's low-level SQLite interface, because JDBC would allocate an object per
+ * column. Single use.
  */
 public final class HeadScan {
     // SQLite takes the length of a blob from the row's header, and does not read the value's overflow pages for it.

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads rows of the history on one connection and verifies each. Not thread-safe; its
- * statements close with the connection.
+ * Reads rows of the history on one connection and verifies each. Not thread-safe; its statements close with the
+ * connection.
  */
 public final class HistoryRowReader implements HistoryRows {
     /**

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Executes, on the leader, the requests that members send through
- * {@code MemberOrders}. Each request runs once, however often it is retried. Thread-safe; no method blocks.
+ * Executes, on the leader, the requests that members send through {@code MemberOrders}. Each request runs once, however
+ * often it is retried. Thread-safe; no method blocks.
  */
 public final class MembershipRequestHandler {
     /**
@@ -160,7 +160,9 @@ public final class MembershipRequestHandler {
         return CompletableFuture.failedFuture(LeaderRetries.notLeader());
     }
 
-    /** Completes with the reason why the action would cost the quorum, if there is one. Only a leader can judge that. */
+    /**
+     * Completes with the reason why the action would cost the quorum, if there is one. Only a leader can judge that.
+     */
     private CompletableFuture<Optional<String>> refusal(Action action, long memberId) {
         return quorumChecks
                 .await(heardWithin -> members.refusal(action, memberId, heardWithin))

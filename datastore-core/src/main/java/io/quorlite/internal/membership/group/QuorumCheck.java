@@ -28,8 +28,8 @@ final class QuorumCheck {
     }
 
     /**
-     * Polls {@code refusal} until it is empty, for up to {@link #TIMEOUT}, and completes with its last result. Counts only
-     * responses received after the call, because an older response may be from a voter that has since stopped.
+     * Polls {@code refusal} until it is empty, for up to {@link #TIMEOUT}, and completes with its last result. Counts
+     * only responses received after the call, because an older response may be from a voter that has since stopped.
      *
      * @param refusal returns why the action would cost the quorum, or empty if it would not. Its argument is the
      *     maximum age of a voter's last response for that voter to count as reachable

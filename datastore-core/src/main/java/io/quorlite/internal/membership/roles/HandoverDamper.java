@@ -115,8 +115,8 @@ public final class HandoverDamper {
     }
 
     /**
-     * Returns whether this member may give up leadership for an apply backlog now. A
-     * backlog that follows the leadership comes from the load, so the time between such transfers doubles.
+     * Returns whether this member may give up leadership for an apply backlog now. A backlog that follows the
+     * leadership comes from the load, so the time between such transfers doubles.
      */
     public boolean allowsTransferForBacklog(long nowMillis) {
         int count = recentForBacklog(nowMillis);

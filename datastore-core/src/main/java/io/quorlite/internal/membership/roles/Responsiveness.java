@@ -1,8 +1,6 @@
 package io.quorlite.internal.membership.roles;
 
-/**
- * How quickly a member's disk and apply thread have recently finished their work, from worst to best.
- */
+/** How quickly a member's disk and apply thread have recently finished their work, from worst to best. */
 public enum Responsiveness {
     /** The member did not respond to the leader's query. */
     UNKNOWN,

@@ -106,8 +106,8 @@ public final class RolePlanner {
     }
 
     /**
-     * Returns whether demoting a voter now would leave fewer voters than the target, while a learner that could replace the voter
-     * is unreachable or lagging.
+     * Returns whether demoting a voter now would leave fewer voters than the target, while a learner that could replace
+     * the voter is unreachable or lagging.
      */
     public static boolean lacksReplacementVoter(List<RoleMember> members, RoleTargets targets) {
         return members.stream().filter(RolePlanner::isVoter).count() <= targets.voters()

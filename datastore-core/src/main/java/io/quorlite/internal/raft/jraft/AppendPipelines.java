@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which AppendEntries requests a follower can still accept. SOFAJRaft sends many requests ahead. After one
- * of them fails, the follower rejects all later ones, until SOFAJRaft starts over with a probe. On a slow link, sending
+ * Tracks which AppendEntries requests a follower can still accept. SOFAJRaft sends many requests ahead. After one of
+ * them fails, the follower rejects all later ones, until SOFAJRaft starts over with a probe. On a slow link, sending
  * those requests would waste minutes. Thread-safe.
  */
 final class AppendPipelines {

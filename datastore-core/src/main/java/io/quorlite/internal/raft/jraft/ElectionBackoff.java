@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A timeout counts only if a quorum is connected, because backing off does not help if voters are unreachable.
  *
  * <p>A dead leader process is detected by its closed connections ({@link #leaderGone}), and this member may then
- * request and grant pre-votes immediately. That allows waiting {@value #UNRESPONSIVE_TIMEOUTS} election timeouts for a leader
- * that is only unresponsive: on a busy machine it is slow rather than dead, and a new leader would be just as slow. A
- * leader waits equally long for unresponsive followers.
+ * request and grant pre-votes immediately. That allows waiting {@value #UNRESPONSIVE_TIMEOUTS} election timeouts for a
+ * leader that is only unresponsive: on a busy machine it is slow rather than dead, and a new leader would be just as
+ * slow. A leader waits equally long for unresponsive followers.
  *
  * <p>Thread-safe.
  */
@@ -89,8 +89,8 @@ public final class ElectionBackoff {
      * Returns the election timeout for SOFAJRaft to use, in milliseconds. A follower waits this long for an
      * unresponsive leader before it requests or grants pre-votes.
      *
-     * <p>The result is 0 if the leader is known to be dead, and a multiple of {@code electionMillis} while a leader
-     * is known. The leader waits that long for a response from a member that it is promoting.
+     * <p>The result is 0 if the leader is known to be dead, and a multiple of {@code electionMillis} while a leader is
+     * known. The leader waits that long for a response from a member that it is promoting.
      */
     int effectiveElectionMillis(int electionMillis) {
         if (leaderGone) {

@@ -68,7 +68,10 @@ record EngineInternals(NodeImpl node) {
         }
     }
 
-    /** Lets the threads of a process-wide pool exit when idle, so that they do not keep an application's class loader alive after the last member has closed. */
+    /**
+     * Lets the threads of a process-wide pool exit when idle, so that they do not keep an application's class loader
+     * alive after the last member has closed.
+     */
     private static void releaseIdleThreads(Class<?> owner, String name) throws ReflectiveOperationException {
         var pool = (ThreadPoolExecutor) MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
                 .findStaticVarHandle(owner, name, ThreadPoolExecutor.class)

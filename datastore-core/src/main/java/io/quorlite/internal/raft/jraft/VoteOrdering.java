@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue that holds back one peer's AppendEntries requests while a RequestVote from that peer is being handled.
  *
- * <p>Votes are handled on a worker thread and AppendEntries on the event loop, so the first heartbeat of a candidate that won
- * without this member's vote can overtake its RequestVote. SOFAJRaft would then follow the new leader, grant the late vote, and
- * clear its leader id until the next heartbeat. Thread-safe.
+ * <p>Votes are handled on a worker thread and AppendEntries on the event loop, so the first heartbeat of a candidate
+ * that won without this member's vote can overtake its RequestVote. SOFAJRaft would then follow the new leader, grant
+ * the late vote, and clear its leader id until the next heartbeat. Thread-safe.
  */
 final class VoteOrdering {
     /**
@@ -22,7 +22,9 @@ final class VoteOrdering {
     private int votesInProgress;
     private boolean draining;
 
-    /** Records that a RequestVote arrived. The caller must call {@link #voteFinished}, even if handling the vote fails. */
+    /**
+     * Records that a RequestVote arrived. The caller must call {@link #voteFinished}, even if handling the vote fails.
+     */
     synchronized void voteStarted() {
         votesInProgress++;
     }

@@ -7,8 +7,10 @@ package io.quorlite.internal.raft.log;
  *     larger file
  * @param preallocateBytes how far the active segment is filled with zeros beyond its last record
  * @param cacheEntriesMax the maximum number of newest entries cached in memory
- * @param cacheBytesMax the maximum total size of the cached entries' data; the newest entry is cached regardless of its size
- * @param unverifiedIndexMax the last index that the log may leave unread when it opens after a clean shutdown; 0 verifies every record
+ * @param cacheBytesMax the maximum total size of the cached entries' data; the newest entry is cached regardless of its
+ *     size
+ * @param unverifiedIndexMax the last index that the log may leave unread when it opens after a clean shutdown; 0
+ *     verifies every record
  */
 public record LogOptions(
         int segmentBytes, int preallocateBytes, int cacheEntriesMax, long cacheBytesMax, long unverifiedIndexMax) {

@@ -14,11 +14,12 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * Recovers a Raft log when it is opened: verifies every record that {@link SegmentSummaries} does not cover, finishes operations that a crash interrupted, and
- * rejects states that a crash cannot cause. Used once, by one thread.
+ * Recovers a Raft log when it is opened: verifies every record that {@link SegmentSummaries} does not cover, finishes
+ * operations that a crash interrupted, and rejects states that a crash cannot cause. Used once, by one thread.
  *
  * <p>It repairs leftover temporary files, segments entirely below the first index, an unfinished truncation recorded in
- * the state file, and a torn append at the end of the newest segment. It skips corrupt entries that are compacted. Everything else is corruption.
+ * the state file, and a torn append at the end of the newest segment. It skips corrupt entries that are compacted.
+ * Everything else is corruption.
  *
  * <p><b>Limitation.</b> A corrupt record at the end is distinguished from a torn append by evidence that it had been
  * synced: later records, or the sync marker written after the newest record (see {@link RecordHeader}). That marker is
@@ -261,7 +262,8 @@ final class LogRecovery {
         return true;
     }
 
-    /** Updates the state file to match the segments. Runs last, so that a crash before it repeats the whole recovery.
+    /**
+     * Updates the state file to match the segments. Runs last, so that a crash before it repeats the whole recovery.
      */
     private void updateState() throws IOException {
         LogState.Value found = state.value();

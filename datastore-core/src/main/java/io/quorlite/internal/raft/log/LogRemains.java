@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** Reads every valid record of a corrupt log, including compacted entries that are still in a segment. Changes nothing. */
+/**
+ * Reads every valid record of a corrupt log, including compacted entries that are still in a segment. Changes nothing.
+ */
 public final class LogRemains {
     private static final int SALT_AT = 12;
 
@@ -19,10 +21,12 @@ public final class LogRemains {
         void entry(LogEntry entry) throws IOException;
     }
 
-    /** The end of a log.
+    /**
+     * The end of a log.
      *
      * @param last the newest entry that is known to have existed, readable or not
-     * @param certain false if the newest segment is missing or unreadable, so that later entries may have existed */
+     * @param certain false if the newest segment is missing or unreadable, so that later entries may have existed
+     */
     public record End(LogId last, boolean certain) {}
 
     private LogRemains() {}

@@ -18,15 +18,14 @@ import org.jspecify.annotations.Nullable;
  * 40  payload, padded with zeros to a multiple of 8
  * </pre>
  *
- * <p>The <b>synced offset</b> is the offset up to which the file had been synced when this record was written.
- * All records of one append have the same value. It distinguishes a torn append from corruption: if a later
- * record's synced offset is past an invalid record, that record had been acknowledged, so a crash cannot have
- * torn it.
+ * <p>The <b>synced offset</b> is the offset up to which the file had been synced when this record was written. All
+ * records of one append have the same value. It distinguishes a torn append from corruption: if a later record's synced
+ * offset is past an invalid record, that record had been acknowledged, so a crash cannot have torn it.
  *
- * <p>A <b>mark</b> is a record without payload. It is written after the newest entry once that entry is synced,
- * and the next append overwrites it. It holds that entry's index and term, and its own offset as the synced
- * offset, so that corruption of the newest entries is detected too. A mark is synced only at close. It costs one
- * write to a page that the next append writes anyway, and a power failure loses only this evidence, no data.
+ * <p>A <b>mark</b> is a record without payload. It is written after the newest entry once that entry is synced, and the
+ * next append overwrites it. It holds that entry's index and term, and its own offset as the synced offset, so that
+ * corruption of the newest entries is detected too. A mark is synced only at close. It costs one write to a page that
+ * the next append writes anyway, and a power failure loses only this evidence, no data.
  *
  * @param kind {@link #ENTRY} or {@link #MARK}
  */

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
  * 60 CRC-32C of bytes 0 to 59 (4)
  * </pre>
  *
- * <p>The salt is random for each file and is mixed into each record's checksum, so that neither bytes from
- * another file nor bytes chosen by a client can be mistaken for a record.
+ * <p>The salt is random for each file and is mixed into each record's checksum, so that neither bytes from another file
+ * nor bytes chosen by a client can be mistaken for a record.
  */
 record SegmentHeader(long firstIndex, int salt) {
     static final int BYTES = 64;

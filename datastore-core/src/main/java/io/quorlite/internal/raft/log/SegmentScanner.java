@@ -51,7 +51,10 @@ final class SegmentScanner {
         return -1;
     }
 
-    /** Returns the salt according to the segment's sync marker, for a segment whose header is corrupt. Returns this scanner's salt if the file does not end with a marker. */
+    /**
+     * Returns the salt according to the segment's sync marker, for a segment whose header is corrupt. Returns this
+     * scanner's salt if the file does not end with a marker.
+     */
     int saltOfMark() throws IOException {
         long end = 0;
         for (long at = 0; at + Long.BYTES <= size; at += Long.BYTES) {

@@ -12,7 +12,8 @@ import java.util.function.LongUnaryOperator;
 import java.util.zip.CRC32C;
 
 /**
- * The record sizes and terms of the full segments, which a clean shutdown saves so that the next start need not read the applied part of the log. Not thread-safe.
+ * The record sizes and terms of the full segments, which a clean shutdown saves so that the next start need not read
+ * the applied part of the log. Not thread-safe.
  *
  * <pre>
  * for each segment:  first index (8) | salt (4) | next segment's salt (4) | length of the records' part (4)
@@ -20,9 +21,11 @@ import java.util.zip.CRC32C;
  * CRC-32C of all preceding bytes (4)
  * </pre>
  *
- * <p>A full segment changes only in a truncation, which deletes the next segment. The next segment's random salt therefore proves that a summary is current.
+ * <p>A full segment changes only in a truncation, which deletes the next segment. The next segment's random salt
+ * therefore proves that a summary is current.
  *
- * <p>The file is a cache: an invalid file is ignored, and each start deletes the file. If a later read finds a corrupt record, the member stops without saving summaries, so its next start verifies every record and repairs the log.
+ * <p>The file is a cache: an invalid file is ignored, and each start deletes the file. If a later read finds a corrupt
+ * record, the member stops without saving summaries, so its next start verifies every record and repairs the log.
  */
 final class SegmentSummaries {
     private static final String NAME = "summaries";
@@ -109,7 +112,9 @@ final class SegmentSummaries {
         return found;
     }
 
-    /** Passes the records of {@code segment} to {@code records}, or does nothing if the segment has no current summary. */
+    /**
+     * Passes the records of {@code segment} to {@code records}, or does nothing if the segment has no current summary.
+     */
     void replay(Segment segment, Segment next, Records records) throws IOException {
         ByteBuffer summary = summaries.remove(new Key(segment.firstIndex(), segment.salt(), next.salt()));
         long term = 0;

@@ -125,7 +125,8 @@ public final class SegmentedLogStorage implements LogStorage {
     }
 
     /**
-     * Opens the log, or creates an empty one. Verifies every record after {@link LogOptions#unverifiedIndexMax} before it returns.
+     * Opens the log, or creates an empty one. Verifies every record after {@link LogOptions#unverifiedIndexMax} before
+     * it returns.
      *
      * @param directory exclusive to the log, except that it may also hold a {@link VoteStore}
      * @param preallocator runs the preallocation; {@code Runnable::run} makes the log single-threaded

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * A file with one small value that is replaced durably. Writes alternate between two slots, each with a sequence
- * number and a checksum. Not thread-safe.
+ * A file with one small value that is replaced durably. Writes alternate between two slots, each with a sequence number
+ * and a checksum. Not thread-safe.
  *
  * <pre>
  * Slot 0 is at offset 0 and slot 1 at 4096. Sequence n goes to slot n mod 2. A slot is one 512-byte sector:
@@ -17,13 +17,12 @@ import java.util.zip.CRC32C;
  *   500 CRC-32C of bytes 0 to 499 (4) | 504 end mark (8), a hash of the sequence
  * </pre>
  *
- * <p><b>Torn or corrupt.</b> A slot with a wrong checksum is either an unacknowledged write torn by a crash, or
- * the newest value, corrupted later. Falling back to the older value is correct in the first case, but in the second
- * it loses an acknowledged value, such as a Raft vote. The end mark distinguishes them: it is written last, so if it
- * still belongs to the slot's previous value, the write never finished. In every other case the file is rejected.
- * Consecutive end marks differ in about half their bits, so a bit flip cannot turn one into another. A slot with a
- * valid checksum is accepted regardless of its end mark, because its value is complete and keeping an unacknowledged
- * vote is safe.
+ * <p><b>Torn or corrupt.</b> A slot with a wrong checksum is either an unacknowledged write torn by a crash, or the
+ * newest value, corrupted later. Falling back to the older value is correct in the first case, but in the second it
+ * loses an acknowledged value, such as a Raft vote. The end mark distinguishes them: it is written last, so if it still
+ * belongs to the slot's previous value, the write never finished. In every other case the file is rejected. Consecutive
+ * end marks differ in about half their bits, so a bit flip cannot turn one into another. A slot with a valid checksum
+ * is accepted regardless of its end mark, because its value is complete and keeping an unacknowledged vote is safe.
  */
 final class SlotFile implements Closeable {
     static final int PAYLOAD_BYTES_MAX = 476;

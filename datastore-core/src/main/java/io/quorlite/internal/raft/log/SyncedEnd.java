@@ -12,11 +12,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The file {@code end}, which names an entry that the only voter's log has synced. If a segment loses its last records and their sync marker, it looks like a torn append, and no other voter can resend them. This file reveals that loss. It is never synced, so it is a lower bound, and a corrupt file counts as missing.
+/**
+ * The file {@code end}, which names an entry that the only voter's log has synced. If a segment loses its last records
+ * and their sync marker, it looks like a torn append, and no other voter can resend them. This file reveals that loss.
+ * It is never synced, so it is a lower bound, and a corrupt file counts as missing.
  *
  * <pre>
  * term (8) | index (8) | CRC-32C of both (4)
- * </pre> */
+ * </pre>
+ */
 public final class SyncedEnd {
     public static final String FILE = "end";
 

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
- * Performs membership changes on the leader, one member at a time, as {@link MembershipChangeSteps} on a dedicated thread.
- * Rejects changes that could cost the cluster its quorum.
+ * Performs membership changes on the leader, one member at a time, as {@link MembershipChangeSteps} on a dedicated
+ * thread. Rejects changes that could cost the cluster its quorum.
  *
  * <p>A multi-step change first records its intent in the log, so that the next leader can finish it; see
  * {@link MembershipState} and {@link #finishInterruptedChanges}.
@@ -115,7 +115,10 @@ public final class MemberChanges {
         return result;
     }
 
-    /** Waits until a new leader has applied its first entry, because only then does the leader know the current membership. */
+    /**
+     * Waits until a new leader has applied its first entry, because only then does the leader know the current
+     * membership.
+     */
     private void awaitFirstEntry() throws ReplicationException, InterruptedException {
         if (leadership.view().ready()) {
             return;

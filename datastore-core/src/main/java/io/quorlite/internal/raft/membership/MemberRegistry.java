@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The names, addresses and {@link MembershipState} of members; SOFAJRaft's configuration holds only their IDs. The
- * registry is stored in a file, replicated through log entries private to this package, and sent with each
- * snapshot. Thread-safe.
+ * registry is stored in a file, replicated through log entries private to this package, and sent with each snapshot.
+ * Thread-safe.
  *
  * <pre>
  * list            version = 2 (4) | count (4)

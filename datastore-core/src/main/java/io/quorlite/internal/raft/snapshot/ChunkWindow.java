@@ -3,10 +3,13 @@ package io.quorlite.internal.raft.snapshot;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Adapts the size of a download's chunks, and the number of chunks in flight, to the link. Does no I/O. Not thread-safe.
+ * Adapts the size of a download's chunks, and the number of chunks in flight, to the link. Does no I/O. Not
+ * thread-safe.
  */
 final class ChunkWindow {
-    /** The limit on chunks in flight. It lets the sender's disk, the link and the receiver's disk work at the same time. */
+    /**
+     * The limit on chunks in flight. It lets the sender's disk, the link and the receiver's disk work at the same time.
+     */
     static final int CHUNKS_MAX = 4;
 
     /** The size of the chunks on a very slow link. */

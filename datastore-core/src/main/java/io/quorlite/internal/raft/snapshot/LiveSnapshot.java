@@ -4,8 +4,8 @@ import java.io.Closeable;
 import java.io.IOException;
 
 /**
- * A snapshot that is read from the member's open database instead of a copy. Its bytes do not change until it is closed.
- * Meanwhile the database cannot checkpoint its WAL. Thread-safe.
+ * A snapshot that is read from the member's open database instead of a copy. Its bytes do not change until it is
+ * closed. Meanwhile the database cannot checkpoint its WAL. Thread-safe.
  */
 public interface LiveSnapshot extends SnapshotBytes, Closeable {
     /** Returns the index of the last log entry that the snapshot contains. */

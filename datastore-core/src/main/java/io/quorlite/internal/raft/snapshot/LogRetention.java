@@ -7,7 +7,8 @@ import java.util.function.LongSupplier;
 /**
  * Delays Raft log compaction while a follower has not passed the index of the last Raft snapshot, provided that the
  * follower is connected or is receiving a snapshot. Without the delay that follower would need another snapshot, and
- * under load it would never catch up. A continuous backup that has not uploaded those entries delays the compaction too, within lower limits. Confined to the apply thread.
+ * under load it would never catch up. A continuous backup that has not uploaded those entries delays the compaction
+ * too, within lower limits. Confined to the apply thread.
  *
  * <p>The delay is limited by entries, bytes, time and free disk space. When a limit is reached, a new Raft snapshot is
  * taken, the log is compacted, and the limits apply afresh. SOFAJRaft keeps the entries since the snapshot before the
@@ -72,7 +73,8 @@ public final class LogRetention {
     }
 
     /**
-     * Returns whether the next Raft snapshot, and with it log compaction, must be delayed for a lagging follower or a continuous backup.
+     * Returns whether the next Raft snapshot, and with it log compaction, must be delayed for a lagging follower or a
+     * continuous backup.
      *
      * @param snapshotIndex the log index of the last snapshot
      * @param entries the number of entries applied since that snapshot

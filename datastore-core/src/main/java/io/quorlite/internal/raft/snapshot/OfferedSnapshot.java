@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot that {@link SnapshotSender} is creating or serving. Its mutable state is confined to the sender's thread. */
+/**
+ * A snapshot that {@link SnapshotSender} is creating or serving. Its mutable state is confined to the sender's thread.
+ */
 final class OfferedSnapshot implements SnapshotBytes {
     final long id;
     final Path file;

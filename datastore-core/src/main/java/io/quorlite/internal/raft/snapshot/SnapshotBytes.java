@@ -7,7 +7,9 @@ import java.nio.channels.FileChannel;
 /** Random access to the content of a snapshot. */
 @FunctionalInterface
 public interface SnapshotBytes {
-    /** Fills the remaining part of the heap buffer {@code target} with the snapshot's bytes from {@code offset} onward. */
+    /**
+     * Fills the remaining part of the heap buffer {@code target} with the snapshot's bytes from {@code offset} onward.
+     */
     void read(ByteBuffer target, long offset) throws IOException;
 
     /** Returns the content of an open file. */

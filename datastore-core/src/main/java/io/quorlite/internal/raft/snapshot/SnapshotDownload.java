@@ -27,8 +27,9 @@ import org.slf4j.Logger;
  * Downloads another member's snapshot into the staging directory on a dedicated thread. Each chunk is checksummed. The
  * download resumes after a broken connection, and skips blocks that an earlier download left in the file.
  *
- * <p>A snapshot that the sender has verified is finally read back and compared with the sender's CRC. A live snapshot has
- * no such CRC. Instead each of its blocks either arrives in this download, or is compared with the sender's by hash.
+ * <p>A snapshot that the sender has verified is finally read back and compared with the sender's CRC. A live snapshot
+ * has no such CRC. Instead each of its blocks either arrives in this download, or is compared with the sender's by
+ * hash.
  */
 public final class SnapshotDownload {
     /** The dependencies that all downloads of a member share. */
@@ -267,7 +268,8 @@ public final class SnapshotDownload {
     }
 
     /**
-     * Returns the blocks of the local file that already match this snapshot. The set is empty if the sender has deleted the snapshot.
+     * Returns the blocks of the local file that already match this snapshot. The set is empty if the sender has deleted
+     * the snapshot.
      */
     private BitSet compare(FileChannel channel, long snapshotId, long offset, long end)
             throws AbortedException, IOException, InterruptedException {
@@ -289,7 +291,10 @@ public final class SnapshotDownload {
         return send(SnapshotMessages.READ, SnapshotMessages.rangeRequest(snapshotId, offset, length));
     }
 
-    /** Waits for the oldest chunk in flight, retrying it if necessary. Returns false if the sender has deleted the snapshot. */
+    /**
+     * Waits for the oldest chunk in flight, retrying it if necessary. Returns false if the sender has deleted the
+     * snapshot.
+     */
     private boolean writeOldest(Target target) throws AbortedException, IOException, InterruptedException {
         Chunk oldest = inFlight.remove();
         int length = oldest.length();

@@ -39,7 +39,8 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
     /**
      * A pending request to install a snapshot, from a leader or from this member itself.
      *
-     * @param localDatabaseSuffices whether no download is needed if the local database has already applied {@code index}
+     * @param localDatabaseSuffices whether no download is needed if the local database has already applied
+     *     {@code index}
      */
     private record PendingRequest(
             SnapshotUri offered, long index, boolean localDatabaseSuffices, PendingInstall pendingInstall) {}

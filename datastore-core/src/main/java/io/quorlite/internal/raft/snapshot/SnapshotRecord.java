@@ -13,9 +13,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the file with the Raft snapshot's metadata (the snapshot record): the index up to which the
- * database is durable, that entry's term, and the membership. The file holds no data, because the database itself
- * is the snapshot.
+ * Reads and writes the file with the Raft snapshot's metadata (the snapshot record): the index up to which the database
+ * is durable, that entry's term, and the membership. The file holds no data, because the database itself is the
+ * snapshot.
  *
  * <pre>
  * file "snapshot": magic "QLSN" (4) | version = 1 (4) | length (4)

@@ -41,8 +41,8 @@ public final class SnapshotSender {
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The backoff as a multiple of the failed attempt's duration. A corrupt member that cannot be repaired would otherwise
-     * spend most of its time on snapshots that fail verification.
+     * The backoff as a multiple of the failed attempt's duration. A corrupt member that cannot be repaired would
+     * otherwise spend most of its time on snapshots that fail verification.
      */
     private static final int FAILURE_FACTOR = 9;
 

@@ -85,8 +85,8 @@ public final class FollowerProgress {
 
     /**
      * Returns whether a follower that responded within the last minute still needs the entry at {@code index}. A
-     * follower whose log ends there does, because the next AppendEntries request names that entry's term. Returns false if
-     * this member is not the leader.
+     * follower whose log ends there does, because the next AppendEntries request names that entry's term. Returns false
+     * if this member is not the leader.
      *
      * @param includeDisconnected whether all disconnected followers count; if false, a disconnected follower counts
      *     only if it was sent a snapshot in this term

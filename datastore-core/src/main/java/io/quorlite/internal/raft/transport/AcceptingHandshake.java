@@ -33,7 +33,8 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         void established(PeerConnection connection);
 
         /**
-         * Called when the connection is rejected and is being closed, or is passed to {@link PeerPort#serveOtherProtocol}.
+         * Called when the connection is rejected and is being closed, or is passed to
+         * {@link PeerPort#serveOtherProtocol}.
          *
          * @param reason the message to log; null to log nothing
          */

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The handshake message: the first message in each direction of a peer connection. Its fixed part must keep this layout
  * in all future protocol versions.
  *
- * @param status {@link #BASIC}, {@link #EXTENDED}, {@link #REFUSED}, {@link #REMOVED} or {@link #INVITED}; only the accepting side sends the last three
+ * @param status {@link #BASIC}, {@link #EXTENDED}, {@link #REFUSED}, {@link #REMOVED} or {@link #INVITED}; only the
+ *     accepting side sends the last three
  * @param toMemberId 0 in a {@link PeerProbe}
  */
 record Hello(int version, int status, long clusterId, long fromMemberId, long toMemberId) {

@@ -7,9 +7,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * A peer port that the member's host configures, instead of the single address and the mutual TLS of a {@link
- * PeerTransportConfig}. The {@code etcd} command uses it for etcd's listen URLs and certificates. The methods that take
- * a pipeline or context run on an event loop and must not block.
+ * A peer port that the member's host configures, instead of the single address and the mutual TLS of a
+ * {@link PeerTransportConfig}. The {@code etcd} command uses it for etcd's listen URLs and certificates. The methods
+ * that take a pipeline or context run on an event loop and must not block.
  */
 public interface PeerPort {
     /** Returns the addresses to listen on, at least one. Port 0 selects a free port. */

@@ -34,9 +34,8 @@ import org.slf4j.Logger;
  * members can therefore work together if only one of them can reach the other's port.
  *
  * <p>Requests that one thread sends on one connection arrive in order, except that urgent ones may overtake others
- * ({@link FrameBody#isUrgent}). Nothing is resent: if a connection breaks,
- * {@link PeerUnavailableException#kind} tells whether the request may have been handled. Only simulations extend this
- * class.
+ * ({@link FrameBody#isUrgent}). Nothing is resent: if a connection breaks, {@link PeerUnavailableException#kind} tells
+ * whether the request may have been handled. Only simulations extend this class.
  */
 public class PeerTransport implements AutoCloseable {
     private static final Logger LOG = Loggers.getLogger(PeerTransport.class);
@@ -224,7 +223,9 @@ public class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** Returns the connection for requests to the member, or null. Starts dialing if there is no outbound connection. */
+    /**
+     * Returns the connection for requests to the member, or null. Starts dialing if there is no outbound connection.
+     */
     private @Nullable PeerConnection route(long memberId) {
         OutboundPeer peer = peer(memberId);
         PeerConnection dialed = peer.connection();

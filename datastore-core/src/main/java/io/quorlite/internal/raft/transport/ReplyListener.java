@@ -17,8 +17,8 @@ public interface ReplyListener {
     void failed(PeerUnavailableException failure);
 
     /**
-     * Returns whether the caller learns of a success in another way, so that the peer need not {@linkplain
-     * PeerReply#confirm confirm} it. The result must not change.
+     * Returns whether the caller learns of a success in another way, so that the peer need not
+     * {@linkplain PeerReply#confirm confirm} it. The result must not change.
      */
     default boolean infersSuccess() {
         return false;
@@ -26,7 +26,8 @@ public interface ReplyListener {
 
     /**
      * Returns whether a caller that {@link #infersSuccess} knows by now that the peer has handled the request. The
-     * connection polls this method before it writes, and then forgets the call. Polling spares the event loop a wake-up.
+     * connection polls this method before it writes, and then forgets the call. Polling spares the event loop a
+     * wake-up.
      */
     default boolean hasSucceeded() {
         return false;

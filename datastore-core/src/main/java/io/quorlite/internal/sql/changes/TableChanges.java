@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last change of each table of a database on this member. A listener has only a {@link Cursor}, so a slow listener takes no more memory, and the apply thread's
- * work does not depend on the number of listeners. Thread-safe.
+ * The last change of each table of a database on this member. A listener has only a {@link Cursor}, so a slow listener
+ * takes no more memory, and the apply thread's work does not depend on the number of listeners. Thread-safe.
  */
 public final class TableChanges {
     private final Executor threads;
@@ -110,7 +110,10 @@ public final class TableChanges {
                     .stream().filter(table -> tableVersions.getOrDefault(table, 0L) > seen);
         }
 
-        /** Returns a future that completes when {@link #take} should be called. It replaces the previous future. Its stages must not block. */
+        /**
+         * Returns a future that completes when {@link #take} should be called. It replaces the previous future. Its
+         * stages must not block.
+         */
         public CompletableFuture<Void> changed() {
             CompletableFuture<Void> next = new CompletableFuture<>();
             waiter = next;

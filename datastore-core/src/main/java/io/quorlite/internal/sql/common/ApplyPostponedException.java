@@ -1,6 +1,9 @@
 package io.quorlite.internal.sql.common;
 
-/** Thrown if a committed log entry cannot be applied now, because the disk is full or the database is closing. The database is unchanged, and applies the entry later. */
+/**
+ * Thrown if a committed log entry cannot be applied now, because the disk is full or the database is closing. The
+ * database is unchanged, and applies the entry later.
+ */
 public final class ApplyPostponedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -24,7 +24,10 @@ public interface ApplySpace {
      */
     long freeBytes();
 
-    /** Returns whether the Raft log can still be written after {@code bytes} more are used. Checkpoints and deletions free space, so they may exceed {@link #freeBytes} up to this limit. */
+    /**
+     * Returns whether the Raft log can still be written after {@code bytes} more are used. Checkpoints and deletions
+     * free space, so they may exceed {@link #freeBytes} up to this limit.
+     */
     default boolean leavesSpaceForLog(long bytes) {
         return bytes <= freeBytes();
     }

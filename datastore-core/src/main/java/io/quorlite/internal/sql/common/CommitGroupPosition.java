@@ -5,7 +5,8 @@ package io.quorlite.internal.sql.common;
  * atomically with the data.
  *
  * @param sequence the sequence number of the last applied commit group
- * @param hash the checksum of all pages; in a database that is still replicated by statements, the cumulative hash of their results
+ * @param hash the checksum of all pages; in a database that is still replicated by statements, the cumulative hash of
+ *     their results
  * @param appliedIndex the index of that commit group's last log entry
  * @param appliedTerm the term of that entry; 0 in a database that is replicated by pages
  */

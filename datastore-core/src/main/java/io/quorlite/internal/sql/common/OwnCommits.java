@@ -1,10 +1,12 @@
 package io.quorlite.internal.sql.common;
 
 /**
- * The latest run of commit groups that held only one session's transactions: those after {@code after}, up to {@code last}.
+ * The latest run of commit groups that held only one session's transactions: those after {@code after}, up to
+ * {@code last}.
  *
- * <p>{@code PRAGMA data_version} must change with the commits of other sessions, but not with a session's own. It therefore counts the groups up to the last one of
- * another session. That number rises with every such group, even if the session has moved to another member and lost this record.
+ * <p>{@code PRAGMA data_version} must change with the commits of other sessions, but not with a session's own. It
+ * therefore counts the groups up to the last one of another session. That number rises with every such group, even if
+ * the session has moved to another member and lost this record.
  */
 public record OwnCommits(long after, long last) {
     public static final OwnCommits NONE = new OwnCommits(0, 0);

@@ -160,7 +160,10 @@ final class ResourceWatchdog {
         }
     }
 
-    /** Interrupts a statement whose WAL is about to fill the disk. SQLite's page limit does not count the pages that a statement rewrites. */
+    /**
+     * Interrupts a statement whose WAL is about to fill the disk. SQLite's page limit does not count the pages that a
+     * statement rewrites.
+     */
     private static void checkDisk(Sample sample, long writtenBytes) throws SQLException {
         if (writtenBytes > 0 && !sample.limits.space().leavesSpaceForLog(DISK_INTERVALS * writtenBytes)) {
             sample.limits.stop(

@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running hash of statement results, with which a replay is compared to the original run. It detects bugs and corruption, but
- * is not cryptographic. Not thread-safe.
+ * A running hash of statement results, with which a replay is compared to the original run. It detects bugs and
+ * corruption, but is not cryptographic. Not thread-safe.
  */
 public final class ResultHash {
     private static final int NULL = 0;

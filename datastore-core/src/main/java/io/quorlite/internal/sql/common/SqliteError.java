@@ -17,7 +17,10 @@ public record SqliteError(int code, String message) {
      */
     private static final int CORRUPT_VIRTUAL_TABLE = 267;
 
-    /** SQLite's message for {@code SQLITE_TOOBIG}. A function written in Java can set an error's message, but not its code. */
+    /**
+     * SQLite's message for {@code SQLITE_TOOBIG}. A function written in Java can set an error's message, but not its
+     * code.
+     */
     public static final String TOO_BIG = "string or blob too big";
 
     public static SqliteError of(SQLException e) {
@@ -59,7 +62,10 @@ public record SqliteError(int code, String message) {
         };
     }
 
-    /** Returns whether the error depends on this machine or on a size limit, so that running the statement again may not repeat it. */
+    /**
+     * Returns whether the error depends on this machine or on a size limit, so that running the statement again may not
+     * repeat it.
+     */
     public boolean isLimitOrMachineSpecific() {
         return isMachineSpecific() || code == SQLiteErrorCode.SQLITE_TOOBIG.code;
     }

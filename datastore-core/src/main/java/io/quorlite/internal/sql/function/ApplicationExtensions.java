@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.Collation;
 import org.sqlite.Function;
 
-/** Registers an embedding application's Java code with sqlite-jdbc, and turns its exceptions into statement failures. Immutable. */
+/**
+ * Registers an embedding application's Java code with sqlite-jdbc, and turns its exceptions into statement failures.
+ * Immutable.
+ */
 public final class ApplicationExtensions implements SqlExtensions {
     /** The application's implementation of a function. */
     @FunctionalInterface

@@ -5,10 +5,10 @@ import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A repair of RE2/J's case folding (google/re2j#168). RE2/J follows a letter's <i>orbit</i>, its chain of case variants,
- * until it is back at that letter. It combines its own table with the JDK's newer Unicode data, so the orbits of some
- * letters, such as U+1C80, never return. The repair makes each such letter its only variant. It changes RE2/J for the
- * whole class loader, but only for patterns that would otherwise loop forever.
+ * A repair of RE2/J's case folding (google/re2j#168). RE2/J follows a letter's <i>orbit</i>, its chain of case
+ * variants, until it is back at that letter. It combines its own table with the JDK's newer Unicode data, so the orbits
+ * of some letters, such as U+1C80, never return. The repair makes each such letter its only variant. It changes RE2/J
+ * for the whole class loader, but only for patterns that would otherwise loop forever.
  */
 final class CaseOrbits {
     private static final int ORBIT_LENGTH_MAX = 8;

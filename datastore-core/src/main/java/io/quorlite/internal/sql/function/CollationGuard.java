@@ -16,12 +16,14 @@ import org.sqlite.SQLiteException;
  * Protects one connection from two hazards of collations that are written in Java. Not thread-safe.
  *
  * <ul>
- *   <li>A collation cannot report an error to SQLite, and sqlite-jdbc's native code does not check for an exception. SQLite would treat the strings as equal, and could write an
- *       index in the wrong order.
- *   <li>sqlite-jdbc keeps a JNI reference to both strings of every comparison until {@code sqlite3_step} returns, so a large sort could exhaust the heap.
+ *   <li>A collation cannot report an error to SQLite, and sqlite-jdbc's native code does not check for an exception.
+ *       SQLite would treat the strings as equal, and could write an index in the wrong order.
+ *   <li>sqlite-jdbc keeps a JNI reference to both strings of every comparison until {@code sqlite3_step} returns, so a
+ *       large sort could exhaust the heap.
  * </ul>
  *
- * In both cases the guard interrupts SQLite. SQLite may finish the statement before it notices the interrupt, so the connection's owner must enclose every call that runs a statement in {@link #beforeStep} and {@link #afterStep}.
+ * In both cases the guard interrupts SQLite. SQLite may finish the statement before it notices the interrupt, so the
+ * connection's owner must enclose every call that runs a statement in {@link #beforeStep} and {@link #afterStep}.
  */
 public final class CollationGuard {
     /** The limit on the heap that the comparisons of all running statements in this process retain. */
@@ -111,8 +113,8 @@ public final class CollationGuard {
     /**
      * Must be called after each call that runs a statement in SQLite, whether or not the call succeeded.
      *
-     * @throws SQLException with the code {@code SQLITE_INTERRUPT} if a comparison failed. The caller must discard the statement's effects; {@link StatementLimits#explain} returns
-     *     the cause
+     * @throws SQLException with the code {@code SQLITE_INTERRUPT} if a comparison failed. The caller must discard the
+     *     statement's effects; {@link StatementLimits#explain} returns the cause
      */
     public void afterStep() throws SQLException {
         stepping = false;

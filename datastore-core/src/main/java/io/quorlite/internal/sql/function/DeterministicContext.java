@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time and the random numbers that a running statement sees in place of the system's, so that a replay gives the same results.
- * {@link SqlFunctions} reads them from here. Belongs to one connection; not thread-safe.
+ * The time and the random numbers that a running statement sees in place of the system's, so that a replay gives the
+ * same results. {@link SqlFunctions} reads them from here. Belongs to one connection; not thread-safe.
  */
 public final class DeterministicContext {
     private long timeMillis;
@@ -28,7 +28,8 @@ public final class DeterministicContext {
     /**
      * Sets the context for a statement that writes.
      *
-     * @param timeless the functions that must not read the current time in this statement, as a mask of {@link TimeFunction#bit}s
+     * @param timeless the functions that must not read the current time in this statement, as a mask of
+     *     {@link TimeFunction#bit}s
      * @param onEveryMember whether every member executes the statement, as in a cluster of version 0.2, instead of
      *     receiving the changed pages
      */
@@ -49,7 +50,10 @@ public final class DeterministicContext {
         cancelled = statementCancelled;
     }
 
-    /** Returns whether the running statement is cancelled. The calling function must then fail, which is reported as that cancellation. */
+    /**
+     * Returns whether the running statement is cancelled. The calling function must then fail, which is reported as
+     * that cancellation.
+     */
     boolean pollCancellation() {
         if (limits == null || !cancelled.getAsBoolean()) {
             return false;
@@ -91,7 +95,10 @@ public final class DeterministicContext {
         return (timeless & function.bit()) != 0;
     }
 
-    /** Sets the value of {@code total_changes()}, which belongs to the client's session and not to the shared connection. */
+    /**
+     * Sets the value of {@code total_changes()}, which belongs to the client's session and not to the shared
+     * connection.
+     */
     public void setTotalChanges(long changes) {
         totalChanges = changes;
     }

@@ -18,7 +18,8 @@ import org.sqlite.SQLiteConnection;
  * A native SQLite extension.
  *
  * @param names the functions, virtual table modules and collations that the extension adds
- * @param description identifies the extension independently of the host's architecture: by its file name, those names, and any {@code *_version()} function
+ * @param description identifies the extension independently of the host's architecture: by its file name, those names,
+ *     and any {@code *_version()} function
  */
 public record ExtensionLibrary(Path file, Set<String> names, String description) {
     private static final String NAMES =

@@ -33,8 +33,8 @@ enum PureMath {
     TANH(StrictMath::tanh);
 
     /**
-     * The value of |x| above which x * x + 1 and x * x - 1 round to x * x, so that {@code asinh} and {@code acosh}
-     * can be computed as log(2|x|).
+     * The value of |x| above which x * x + 1 and x * x - 1 round to x * x, so that {@code asinh} and {@code acosh} can
+     * be computed as log(2|x|).
      */
     private static final double LARGE = 0x1p28;
 

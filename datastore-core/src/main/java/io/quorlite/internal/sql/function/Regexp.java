@@ -11,7 +11,10 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The function behind {@code text REGEXP pattern}, with RE2's syntax and linear time. Caches compiled patterns. Belongs to one connection. */
+/**
+ * The function behind {@code text REGEXP pattern}, with RE2's syntax and linear time. Caches compiled patterns. Belongs
+ * to one connection.
+ */
 final class Regexp implements SqlFunction.Body {
     /** The limit of the cached patterns' total weight: a few MiB, or some hundred ordinary patterns. */
     private static final long CACHED_WEIGHT_MAX = 40_000;

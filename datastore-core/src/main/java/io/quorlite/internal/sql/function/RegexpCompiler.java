@@ -7,7 +7,10 @@ import java.util.Deque;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Compiles {@code REGEXP} patterns in bounded time and memory. RE2/J has no limits, and cannot be interrupted. Stateless. */
+/**
+ * Compiles {@code REGEXP} patterns in bounded time and memory. RE2/J has no limits, and cannot be interrupted.
+ * Stateless.
+ */
 final class RegexpCompiler {
     static final int SIZE_MAX = 10_000;
 
@@ -27,7 +30,10 @@ final class RegexpCompiler {
     private static final String CLASS_ITEM =
             "(?>\\[:\\^?\\w+:]|\\\\[pP](?:\\{\\^?\\w*}|.)|\\\\[dDsSwW]|" + CHARACTER + "(?:-(?!])" + CHARACTER + ")?)";
 
-    /** Matches a repeat count, or else one element whose parentheses and braces have no meaning: a quotation, a class, flags or a character. */
+    /**
+     * Matches a repeat count, or else one element whose parentheses and braces have no meaning: a quotation, a class,
+     * flags or a character.
+     */
     private static final Pattern ELEMENT =
             Pattern.compile("(?s)\\{(?:(?:0|[1-9]\\d*),(?=\\d+}))?(0|[1-9]\\d{0,3}),?}|\\\\Q.*?(?:\\\\E|\\z)|\\[\\^?+"
                     + CLASS_ITEM + "(?:(?!])" + CLASS_ITEM + ")*+]?|\\(\\?[a-zA-Z-]*\\)|" + CHARACTER);

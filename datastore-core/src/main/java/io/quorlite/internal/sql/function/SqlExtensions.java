@@ -4,7 +4,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;
 
-/** A member's native extensions, and the SQL functions and collations of an embedding application. Implementations must be thread-safe. */
+/**
+ * A member's native extensions, and the SQL functions and collations of an embedding application. Implementations must
+ * be thread-safe.
+ */
 public interface SqlExtensions {
     SqlExtensions NONE = new SqlExtensions() {
         @Override
@@ -19,7 +22,10 @@ public interface SqlExtensions {
     /** Returns the names of all functions and collations, in lower case. */
     Set<String> names();
 
-    /** Registers the functions and collations on a new SQLite connection. Collations must run under that connection's {@code guard}. */
+    /**
+     * Registers the functions and collations on a new SQLite connection. Collations must run under that connection's
+     * {@code guard}.
+     */
     void register(Connection connection, CollationGuard guard) throws SQLException;
 
     /** Returns whether native extensions are loaded. */

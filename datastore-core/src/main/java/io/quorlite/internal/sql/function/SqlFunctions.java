@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 
 /**
- * Deterministic replacements for the SQLite functions that depend on the clock, on randomness or on the C library. They let the leader replay a transaction with the same results, and keep an index on an expression valid on every machine. They apply everywhere: in statements, defaults, triggers, views, checks, generated columns and indexes.
+ * Deterministic replacements for the SQLite functions that depend on the clock, on randomness or on the C library. They
+ * let the leader replay a transaction with the same results, and keep an index on an expression valid on every machine.
+ * They apply everywhere: in statements, defaults, triggers, views, checks, generated columns and indexes.
  */
 public final class SqlFunctions implements AutoCloseable {
     /** The maximum size of a {@code randomblob} result, the same as for a parameter. */
@@ -29,7 +31,10 @@ public final class SqlFunctions implements AutoCloseable {
     private static final int ANY_NUMBER = -1;
     private static final int PLAIN = 0;
 
-    /** The flag {@code SQLITE_INNOCUOUS}, without which {@code PRAGMA trusted_schema = OFF} would ban a function from defaults, indexes and triggers. */
+    /**
+     * The flag {@code SQLITE_INNOCUOUS}, without which {@code PRAGMA trusted_schema = OFF} would ban a function from
+     * defaults, indexes and triggers.
+     */
     private static final int INNOCUOUS = 0x200000;
 
     /**

@@ -7,8 +7,11 @@ import java.util.List;
 import org.sqlite.Function;
 import org.sqlite.core.Codes;
 
-/** The SQL standard's variance and standard deviation. They are not window functions, because sqlite-jdbc aborts the process on an empty window.
- * The sums are exact, so the result does not depend on the order of the rows. sqlite-jdbc clones this object for each group. */
+/**
+ * The SQL standard's variance and standard deviation. They are not window functions, because sqlite-jdbc aborts the
+ * process on an empty window. The sums are exact, so the result does not depend on the order of the rows. sqlite-jdbc
+ * clones this object for each group.
+ */
 final class Variance extends Function.Aggregate {
     static final List<String> NAMES = List.of("stddev", "stddev_pop", "stddev_samp", "var_pop", "var_samp");
 

@@ -1,4 +1,7 @@
-/** Replacements for the SQLite functions that depend on the clock, on randomness or on the platform, so that a replayed statement gives the same result. */
+/**
+ * Replacements for the SQLite functions that depend on the clock, on randomness or on the platform, so that a replayed
+ * statement gives the same result.
+ */
 @NullMarked
 package io.quorlite.internal.sql.function;
 

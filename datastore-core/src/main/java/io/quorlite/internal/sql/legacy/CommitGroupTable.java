@@ -10,7 +10,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** The table in which a database stores its {@link CommitGroupPosition} until it is replicated by pages. Databases in backups have it too. Stateless. */
+/**
+ * The table in which a database stores its {@link CommitGroupPosition} until it is replicated by pages. Databases in
+ * backups have it too. Stateless.
+ */
 public final class CommitGroupTable {
     public static final String NAME = ReservedNames.PREFIX;
 

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash of a database's schema and rows that does not depend on their layout in pages. Members compare it when a database is converted to page replication, because
- * statement replication can let them diverge unnoticed. Stateless.
+ * A hash of a database's schema and rows that does not depend on their layout in pages. Members compare it when a
+ * database is converted to page replication, because statement replication can let them diverge unnoticed. Stateless.
  */
 public final class ContentHash {
     private static final String USER_OBJECTS = " FROM main.sqlite_schema WHERE name <> '" + CommitGroupTable.NAME

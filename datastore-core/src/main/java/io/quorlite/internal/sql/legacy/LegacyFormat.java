@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The operations on a database in the format of release 0.2: applying groups of statements, and the conversion to page replication. Used by the holder of the write lock.
+ * The operations on a database in the format of release 0.2: applying groups of statements, and the conversion to page
+ * replication. Used by the holder of the write lock.
  */
 public final class LegacyFormat {
     /**
@@ -52,7 +53,8 @@ public final class LegacyFormat {
     /**
      * Applies a committed group of statements.
      *
-     * @param executed whether the group has already run in the open transaction of {@code writer}, because this member built it
+     * @param executed whether the group has already run in the open transaction of {@code writer}, because this member
+     *     built it
      * @param published called with the new position while no reader can begin a transaction
      * @return the error with which SQLite rejected the commit; null if there is none
      */
@@ -79,7 +81,10 @@ public final class LegacyFormat {
                 .error();
     }
 
-    /** Adds the {@link CommitGroupTable} to a copy of a blank database, because members of release 0.3 reject a snapshot that has no log position. */
+    /**
+     * Adds the {@link CommitGroupTable} to a copy of a blank database, because members of release 0.3 reject a snapshot
+     * that has no log position.
+     */
     public static void completeCopy(Path copy) throws IOException {
         if (DatabaseHeader.isBlank(copy)) {
             try (Connection connection = DatabaseCopies.openDurably(copy)) {
@@ -90,7 +95,10 @@ public final class LegacyFormat {
         }
     }
 
-    /** Drops the {@link CommitGroupTable} in the open transaction of the database's first page-replicated group, if the table exists. */
+    /**
+     * Drops the {@link CommitGroupTable} in the open transaction of the database's first page-replicated group, if the
+     * table exists.
+     */
     public void dropPositionTable(SqlWriter writer) throws SQLException {
         LargeStack.run(() -> CommitGroupTable.drop(writer.connection()));
         writer.schemaChanged();

@@ -26,7 +26,10 @@ public final class StatementApplier {
 
     private StatementApplier() {}
 
-    /** Returns whether a commit group may change the schema, judging by each statement's first keyword. There are no false negatives. */
+    /**
+     * Returns whether a commit group may change the schema, judging by each statement's first keyword. There are no
+     * false negatives.
+     */
     public static boolean mayChangeSchema(CommitGroup group) {
         return group.transactions().stream()
                 .flatMap(transaction -> transaction.statements().stream())
@@ -36,7 +39,8 @@ public final class StatementApplier {
     }
 
     /**
-     * Executes a group in a new SQLite transaction, which stays open for {@link #commit}. Rolls the transaction back if this method throws.
+     * Executes a group in a new SQLite transaction, which stays open for {@link #commit}. Rolls the transaction back if
+     * this method throws.
      *
      * @throws CorruptDatabaseException if the results differ from the leader's
      */
@@ -99,12 +103,16 @@ public final class StatementApplier {
     /**
      * The outcome of committing a group.
      *
-     * @param error the error, such as a violated deferred constraint, with which SQLite rejected the commit on every member; null if the commit succeeded
+     * @param error the error, such as a violated deferred constraint, with which SQLite rejected the commit on every
+     *     member; null if the commit succeeded
      */
     public record Committed(
             CommitGroupPosition position, @Nullable SqliteError error) {}
 
-    /** Commits the open SQLite transaction, in which the group has run. If SQLite rejects the commit, records the group as applied without changes. */
+    /**
+     * Commits the open SQLite transaction, in which the group has run. If SQLite rejects the commit, records the group
+     * as applied without changes.
+     */
     public static Committed commit(SqlWriter writer, CommitGroup group, long index, long term) throws SQLException {
         try {
             return new Committed(

@@ -20,7 +20,10 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Records the write statements of one transaction, and a hash of their results, so that other members can execute them. Not thread-safe. */
+/**
+ * Records the write statements of one transaction, and a hash of their results, so that other members can execute them.
+ * Not thread-safe.
+ */
 public final class StatementRecorder {
     public static final int STATEMENTS_MAX = 100_000;
     public static final long BYTES_MAX = 8 << 20;
@@ -148,7 +151,10 @@ public final class StatementRecorder {
         };
     }
 
-    /** Records a statement that has run. A failed statement is recorded too: it may have advanced a counter, and {@code OR FAIL} leaves rows behind. */
+    /**
+     * Records a statement that has run. A failed statement is recorded too: it may have advanced a counter, and
+     * {@code OR FAIL} leaves rows behind.
+     */
     public void add(SqlStatement statement, StatementOutcome outcome) {
         int code = outcome.error() == null ? 0 : outcome.error().code();
         hash.ended(code, outcome.changes());

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fields of SQLite's 100-byte database header that replication uses.
  *
- * <p>A page-replicated database stores its log position in the 20 bytes that SQLite reserves for expansion and never reads. These bytes are the <i>stamp</i>:
+ * <p>A page-replicated database stores its log position in the 20 bytes that SQLite reserves for expansion and never
+ * reads. These bytes are the <i>stamp</i>:
  *
  * <pre>
  * sequence:6 | log index:6 | checksum of all pages:6 | low bytes of the CRC-32C of these fields:2     (big-endian)
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseHeader {
     /**
-     * The lowest schema version of a page-replicated database. Before its first commit group, a member's file has version 0, or version 1 in the format of release 0.2. The
-     * first group must change the version on every member, so that open connections reload the schema, and so that no release takes the file for a new one.
+     * The lowest schema version of a page-replicated database. Before its first commit group, a member's file has
+     * version 0, or version 1 in the format of release 0.2. The first group must change the version on every member, so
+     * that open connections reload the schema, and so that no release takes the file for a new one.
      */
     public static final int SCHEMA_VERSION_MIN = 2;
 
@@ -49,7 +51,8 @@ public final class DatabaseHeader {
     }
 
     /**
-     * Returns the position stamped into a database file that is not open and has no WAL, or null if the file has no stamp.
+     * Returns the position stamped into a database file that is not open and has no WAL, or null if the file has no
+     * stamp.
      *
      * @throws CorruptDatabaseException if the stamp is corrupt
      */
@@ -116,7 +119,10 @@ public final class DatabaseHeader {
         return !Arrays.equals(header, STAMP_AT, STAMP_AT + STAMP_BYTES, new byte[STAMP_BYTES], 0, STAMP_BYTES);
     }
 
-    /** Clears the fields that SQLite sets when it copies a file or switches it to WAL mode: two change counters, the schema version and its own version. */
+    /**
+     * Clears the fields that SQLite sets when it copies a file or switches it to WAL mode: two change counters, the
+     * schema version and its own version.
+     */
     static void clearLocalFields(byte[] header) {
         ByteBuffer.wrap(header).putInt(CHANGE_COUNTER_AT, 0).putInt(SCHEMA_COOKIE_AT, 0);
         Arrays.fill(header, STAMP_AT + STAMP_BYTES, BYTES, (byte) 0);

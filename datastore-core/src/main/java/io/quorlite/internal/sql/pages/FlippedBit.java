@@ -7,9 +7,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a single flipped bit in a database from its checksum. A CRC is linear, so flipping a bit changes a page's CRC by a value that depends only on the bit's position. Stateless. */
+/**
+ * Finds a single flipped bit in a database from its checksum. A CRC is linear, so flipping a bit changes a page's CRC
+ * by a value that depends only on the bit's position. Stateless.
+ */
 public final class FlippedBit {
-    /** The largest database that is searched. Other corruption then matches the 48-bit checksum with a probability of 3 in 100,000. */
+    /**
+     * The largest database that is searched. Other corruption then matches the 48-bit checksum with a probability of 3
+     * in 100,000.
+     */
     private static final long BYTES_MAX = 1L << 30;
 
     private FlippedBit() {}

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Encodes the differences between a database's committed pages and a newer version, in chunks of limited size. Valid only until the next write to the database's WAL. Not
- * thread-safe.
+ * Encodes the differences between a database's committed pages and a newer version, in chunks of limited size. Valid
+ * only until the next write to the database's WAL. Not thread-safe.
  */
 public final class PageCapture {
     /**
@@ -73,7 +73,8 @@ public final class PageCapture {
     /**
      * Returns the next chunk of {@link PageDelta}s. The first chunk may be empty.
      *
-     * @throws CorruptDatabaseException if a page was corrupt before it changed. Replicating the change would spread the corruption
+     * @throws CorruptDatabaseException if a page was corrupt before it changed. Replicating the change would spread the
+     *     corruption
      */
     public byte[] nextChunk() throws IOException {
         int pageBytesMax = PageDelta.bytesMax(newContent.length);

@@ -12,8 +12,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
 
 /**
- * The CRC-32C of each page of a database, and the <i>database checksum</i>: a 48-bit sum over all pages that can be updated page by page. Takes four bytes of heap for each
- * page. Building the table reads the whole database, so its owner keeps it while the file is closed. Not thread-safe.
+ * The CRC-32C of each page of a database, and the <i>database checksum</i>: a 48-bit sum over all pages that can be
+ * updated page by page. Takes four bytes of heap for each page. Building the table reads the whole database, so its
+ * owner keeps it while the file is closed. Not thread-safe.
  */
 public final class PageChecksums {
     private static final long MASK = (1L << 48) - 1;

@@ -9,7 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The encoding of a changed page in a log entry, as the byte ranges in which it differs from its previous content. Numbers are big-endian.
+ * The encoding of a changed page in a log entry, as the byte ranges in which it differs from its previous content.
+ * Numbers are big-endian.
  *
  * <pre>
  * page   page number:4 | CRC-32C of the new content:4 | ranges:2 | range*

@@ -5,15 +5,21 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** One pass that verifies a database's pages in slices, between which commit groups may be applied. Applying a group builds the table of page CRCs. So either that table verifies each page, or the database is unchanged and the sum over the pass verifies all pages. Not thread-safe; a slice must not overlap the application of a group. */
+/**
+ * One pass that verifies a database's pages in slices, between which commit groups may be applied. Applying a group
+ * builds the table of page CRCs. So either that table verifies each page, or the database is unchanged and the sum over
+ * the pass verifies all pages. Not thread-safe; a slice must not overlap the application of a group.
+ */
 public final class PageScrub {
     private @Nullable CommitGroupPosition begunAt;
     private int next = 1;
     private long sum;
 
-    /** Verifies the next pages, and returns whether the pass is complete. A file without a stamp has no checksum.
+    /**
+     * Verifies the next pages, and returns whether the pass is complete. A file without a stamp has no checksum.
      *
-     * @throws CorruptDatabaseException if a page is corrupt */
+     * @throws CorruptDatabaseException if a page is corrupt
+     */
     public boolean slice(PageImage image, int pageBytes, PageChecksums known, long bytesMax) throws IOException {
         byte[] content = new byte[pageBytes];
         image.read(1, content);

@@ -23,19 +23,24 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Page-level access to a database that SQLite has open in WAL mode. It captures the pages that a transaction changes, and writes committed transactions to the WAL.
+ * Page-level access to a database that SQLite has open in WAL mode. It captures the pages that a transaction changes,
+ * and writes committed transactions to the WAL.
  *
  * <p>SQLite's own commit on the leader is <i>hidden</i>, in two ways:
  *
  * <ul>
- *   <li>From readers: {@link #capture} restores the previous wal-index header before any reader can begin a transaction.
- *   <li>From crash recovery: the wal-index header carries an inverted salt, so the frames that SQLite writes are invalid.
+ *   <li>From readers: {@link #capture} restores the previous wal-index header before any reader can begin a
+ *       transaction.
+ *   <li>From crash recovery: the wal-index header carries an inverted salt, so the frames that SQLite writes are
+ *       invalid.
  * </ul>
  *
- * After the Raft log has committed the transaction, every member, including the leader, writes it with a {@link PageUpdate}. The files therefore never contain an uncommitted
- * transaction, and losing leadership needs no undo.
+ * After the Raft log has committed the transaction, every member, including the leader, writes it with a
+ * {@link PageUpdate}. The files therefore never contain an uncommitted transaction, and losing leadership needs no
+ * undo.
  *
- * <p>One thread at a time may write or checkpoint, through this class or through SQLite. Every reader must begin its transactions under {@link #readGate}.
+ * <p>One thread at a time may write or checkpoint, through this class or through SQLite. Every reader must begin its
+ * transactions under {@link #readGate}.
  */
 public final class PageStore implements Closeable {
     private static final int COPY_BUFFER_BYTES = 1 << 20;
@@ -56,7 +61,10 @@ public final class PageStore implements Closeable {
     /** Held shared during a copy and exclusively during a checkpoint, which would overwrite the pages being copied. */
     private final ReadWriteLock checkpointing = new ReentrantReadWriteLock();
 
-    /** The committed state, with the WAL's real salt, while SQLite's commits are hidden; null while SQLite manages the wal-index header. */
+    /**
+     * The committed state, with the WAL's real salt, while SQLite's commits are hidden; null while SQLite manages the
+     * wal-index header.
+     */
     private @Nullable WalState committed;
 
     private volatile boolean stopped;
@@ -183,7 +191,10 @@ public final class PageStore implements Closeable {
         }
     }
 
-    /** Prepares for an SQLite write transaction whose commit {@link #capture} will hide. Call it before the transaction begins. */
+    /**
+     * Prepares for an SQLite write transaction whose commit {@link #capture} will hide. Call it before the transaction
+     * begins.
+     */
     public void hideSqliteCommits() throws IOException {
         WalState state = control();
         if (state.frames() == index.backfilled()) {
@@ -196,7 +207,10 @@ public final class PageStore implements Closeable {
         }
     }
 
-    /** Prepares for an SQLite write transaction that commits in the ordinary way, with {@link #commitInSqlite}. Call it before the transaction begins. */
+    /**
+     * Prepares for an SQLite write transaction that commits in the ordinary way, with {@link #commitInSqlite}. Call it
+     * before the transaction begins.
+     */
     public void exposeSqliteCommits() throws IOException {
         WalState state = committed;
         if (state != null) {
@@ -217,7 +231,8 @@ public final class PageStore implements Closeable {
     /**
      * Runs the commit of an SQLite transaction, hides it, and returns its changes.
      *
-     * @param base the database's position, or null to capture all pages, for members whose files may differ from this one
+     * @param base the database's position, or null to capture all pages, for members whose files may differ from this
+     *     one
      */
     public PageCapture capture(SqliteWrite commit, @Nullable CommitGroupPosition base)
             throws IOException, SQLException {
@@ -312,7 +327,10 @@ public final class PageStore implements Closeable {
         return checksums;
     }
 
-    /** Reads all committed pages, and returns their checksum; see {@link BaseImage}. Postpones checkpoints. May be called from any thread. */
+    /**
+     * Reads all committed pages, and returns their checksum; see {@link BaseImage}. Postpones checkpoints. May be
+     * called from any thread.
+     */
     public long computeChecksum() throws IOException {
         checkpointing.readLock().lock();
         try {
@@ -361,7 +379,8 @@ public final class PageStore implements Closeable {
     }
 
     /**
-     * Returns the root pages of the b-trees that the newest commit has changed, or none if they are unknown. Must not overlap an update or a checkpoint.
+     * Returns the root pages of the b-trees that the newest commit has changed, or none if they are unknown. Must not
+     * overlap an update or a checkpoint.
      *
      * @param chunk the commit's only chunk
      */
@@ -374,7 +393,10 @@ public final class PageStore implements Closeable {
         return Math.max(0, (long) pageCount() * pageBytes - database.length());
     }
 
-    /** Returns the bytes by which the WAL file must grow to hold {@code frames} more committed frames. Those frames overwrite a hidden commit. */
+    /**
+     * Returns the bytes by which the WAL file must grow to hold {@code frames} more committed frames. Those frames
+     * overwrite a hidden commit.
+     */
     public long walGrowth(int frames) throws IOException {
         return Math.max(0, WalWriter.length(index.state().frames() + frames, pageBytes) - wal.length());
     }
@@ -384,7 +406,10 @@ public final class PageStore implements Closeable {
         return wal.length();
     }
 
-    /** Releases the disk space of uncommitted frames if there are at least {@code bytesMin}. No SQLite write transaction may be open. */
+    /**
+     * Releases the disk space of uncommitted frames if there are at least {@code bytesMin}. No SQLite write transaction
+     * may be open.
+     */
     public void trimWal(long bytesMin) throws IOException {
         long needed = WalWriter.length(index.state().frames(), pageBytes);
         if (wal.length() >= needed + bytesMin) {
@@ -403,8 +428,9 @@ public final class PageStore implements Closeable {
     }
 
     /**
-     * Writes a synced copy of the committed database to {@code target}, which must not exist. SQLite's backup API is not used, because it changes the copy's header. Does not
-     * block writes, but postpones checkpoints. May be called from any thread.
+     * Writes a synced copy of the committed database to {@code target}, which must not exist. SQLite's backup API is
+     * not used, because it changes the copy's header. Does not block writes, but postpones checkpoints. May be called
+     * from any thread.
      */
     public void copyTo(Path target) throws IOException {
         checkpointing.readLock().lock();
@@ -471,7 +497,9 @@ public final class PageStore implements Closeable {
         }
     }
 
-    /** Aborts running copies and waits for them. Call it before closing the last SQLite connection, which checkpoints. */
+    /**
+     * Aborts running copies and waits for them. Call it before closing the last SQLite connection, which checkpoints.
+     */
     public void stop() {
         stopped = true;
         checkpointing.writeLock().lock();

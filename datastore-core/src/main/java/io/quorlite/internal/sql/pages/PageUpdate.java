@@ -6,12 +6,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** One committed transaction that is being written to a database's WAL, chunk by chunk. It has no effect unless {@link #commit} succeeds. Not thread-safe. */
+/**
+ * One committed transaction that is being written to a database's WAL, chunk by chunk. It has no effect unless
+ * {@link #commit} succeeds. Not thread-safe.
+ */
 public final class PageUpdate {
     /** The number of pages between two calls of a {@link Guard}. */
     private static final int GUARD_PAGES = 32;
 
-    /** A check that may abort an update by throwing. It runs within chunks, because a chunk of small differences can expand to hundreds of MiB. */
+    /**
+     * A check that may abort an update by throwing. It runs within chunks, because a chunk of small differences can
+     * expand to hundreds of MiB.
+     */
     public interface Guard {
         void check() throws IOException;
     }
@@ -28,7 +34,10 @@ public final class PageUpdate {
 
     private int addedPages;
 
-    /** @param checksums the checksums of {@code before}, which this update changes; empty if the transaction replaces all pages */
+    /**
+     * @param checksums the checksums of {@code before}, which this update changes; empty if the transaction replaces
+     *     all pages
+     */
     PageUpdate(PageStore file, PageImage before, PageChecksums checksums, WalWriter writer, int pageCount)
             throws IOException {
         this.file = file;

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the b-trees to which pages belong. With {@code auto_vacuum}, SQLite stores the type and the parent of each page in
- * <a href="https://sqlite.org/fileformat2.html#pointer_map_or_ptrmap_pages">pointer map pages</a>. Belongs to one version of a database. Not thread-safe.
+ * Finds the b-trees to which pages belong. With {@code auto_vacuum}, SQLite stores the type and the parent of each page
+ * in <a href="https://sqlite.org/fileformat2.html#pointer_map_or_ptrmap_pages">pointer map pages</a>. Belongs to one
+ * version of a database. Not thread-safe.
  */
 final class PointerMap {
     private static final int RESERVED_BYTES_AT = 20;

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * A file that is read and written at explicit offsets. Unlike a {@link FileChannel}, it stays open if a thread is interrupted. That matters because closing any descriptor of a
- * file releases all of this process's POSIX locks on that file, including SQLite's. Thread-safe.
+ * A file that is read and written at explicit offsets. Unlike a {@link FileChannel}, it stays open if a thread is
+ * interrupted. That matters because closing any descriptor of a file releases all of this process's POSIX locks on that
+ * file, including SQLite's. Thread-safe.
  */
 public final class PositionalFile implements Closeable {
     private final Path path;
@@ -49,7 +50,10 @@ public final class PositionalFile implements Closeable {
         return opened;
     }
 
-    /** Reads {@code length} bytes into the start of {@code target}. Bytes beyond the end of the file read as zeros, as in SQLite. */
+    /**
+     * Reads {@code length} bytes into the start of {@code target}. Bytes beyond the end of the file read as zeros, as
+     * in SQLite.
+     */
     public synchronized void read(long offset, byte[] target, int length) throws IOException {
         file.seek(offset);
         for (int done = 0; done < length; ) {
@@ -81,7 +85,10 @@ public final class PositionalFile implements Closeable {
         file.getFD().sync();
     }
 
-    /** Maps a range of the file into memory. The mapping is made on a thread of its own, because an interrupt of the calling thread would close the file. */
+    /**
+     * Maps a range of the file into memory. The mapping is made on a thread of its own, because an interrupt of the
+     * calling thread would close the file.
+     */
     MappedByteBuffer map(long offset, int length) throws IOException {
         CompletableFuture<MappedByteBuffer> mapped = new CompletableFuture<>();
         DaemonThreads.start("sql-map", () -> {

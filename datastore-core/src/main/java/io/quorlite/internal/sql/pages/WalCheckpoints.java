@@ -17,14 +17,17 @@ import java.util.function.Consumer;
 import org.sqlite.SQLiteConnection;
 
 /**
- * Keeps the WAL of an SQL database short. A checkpoint must not overlap a hidden commit (see {@link PageStore}), so it runs between two commit groups, on the thread that
- * applies the log. To keep that pause short, the WAL is synced in the background beforehand. Not thread-safe, except where stated.
+ * Keeps the WAL of an SQL database short. A checkpoint must not overlap a hidden commit (see {@link PageStore}), so it
+ * runs between two commit groups, on the thread that applies the log. To keep that pause short, the WAL is synced in
+ * the background beforehand. Not thread-safe, except where stated.
  */
 public final class WalCheckpoints implements AutoCloseable {
     /** The WAL size that triggers a checkpoint. */
     static final long CHECKPOINT_BYTES = 16 << 20;
 
-    /** The WAL growth after which the WAL is synced, and after which a checkpoint that readers have blocked is retried. */
+    /**
+     * The WAL growth after which the WAL is synced, and after which a checkpoint that readers have blocked is retried.
+     */
     private static final long STEP_BYTES = 4 << 20;
 
     /** The WAL size above which the transactions of idle clients are aborted if they block a checkpoint. */
@@ -113,15 +116,17 @@ public final class WalCheckpoints implements AutoCloseable {
     }
 
     /**
-     * Returns whether a checkpoint should run although the WAL has not grown: the last one was blocked, or disk space is
-     * low. May be called from any thread.
+     * Returns whether a checkpoint should run although the WAL has not grown: the last one was blocked, or disk space
+     * is low. May be called from any thread.
      */
     public boolean isOverdue(long freeBytes) {
         return (retainedBytes > 0 || (freeBytes < LOW_SPACE_BYTES && walBytes >= EARLY_BYTES_MIN))
                 && System.nanoTime() - checkpointNanos >= RETRY_NANOS;
     }
 
-    /** Returns the size of the WAL if the last checkpoint could not empty it, or else 0. May be called from any thread. */
+    /**
+     * Returns the size of the WAL if the last checkpoint could not empty it, or else 0. May be called from any thread.
+     */
     public long retainedBytes() {
         return retainedBytes;
     }
@@ -186,7 +191,10 @@ public final class WalCheckpoints implements AutoCloseable {
         return blocked.get();
     }
 
-    /** Returns whether the disk has space for a checkpoint. A checkpoint that filled the disk would make the next write of the Raft log fail. */
+    /**
+     * Returns whether the disk has space for a checkpoint. A checkpoint that filled the disk would make the next write
+     * of the Raft log fail.
+     */
     public boolean fits() throws IOException {
         long growth = pages.checkpointGrowth();
         return growth == 0 || space.leavesSpaceForLog(growth);
@@ -200,7 +208,10 @@ public final class WalCheckpoints implements AutoCloseable {
         }
     }
 
-    /** Syncs the database file repeatedly during a large checkpoint. SQLite's single sync at the end would occupy the disk, and delay the Raft log's syncs. */
+    /**
+     * Syncs the database file repeatedly during a large checkpoint. SQLite's single sync at the end would occupy the
+     * disk, and delay the Raft log's syncs.
+     */
     private void syncWhile(AtomicBoolean running) {
         try {
             while (running.get()) {
@@ -218,8 +229,8 @@ public final class WalCheckpoints implements AutoCloseable {
     }
 
     /**
-     * Makes all committed transactions durable. A transaction is either still in the WAL, or in the database file, which SQLite syncs before it empties the WAL. May be called
-     * from any thread.
+     * Makes all committed transactions durable. A transaction is either still in the WAL, or in the database file,
+     * which SQLite syncs before it empties the WAL. May be called from any thread.
      */
     public void persist() throws IOException {
         pages.syncWal();

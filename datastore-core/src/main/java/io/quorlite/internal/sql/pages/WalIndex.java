@@ -12,15 +12,20 @@ import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * SQLite's wal-index, the {@code -shm} file: a header, and hash tables that map page numbers to WAL frames. Frames are numbered from 1.
+ * SQLite's wal-index, the {@code -shm} file: a header, and hash tables that map page numbers to WAL frames. Frames are
+ * numbered from 1.
  *
- * <p>This class takes none of SQLite's locks. The caller must ensure that only one thread or SQLite connection writes at a time. Any thread may read concurrently.
+ * <p>This class takes none of SQLite's locks. The caller must ensure that only one thread or SQLite connection writes
+ * at a time. Any thread may read concurrently.
  */
 final class WalIndex implements Closeable {
     private static final int SEGMENT_BYTES = 32_768;
     private static final int SEGMENT_FRAMES = 4_096;
 
-    /** The largest page size of an arm64 kernel. SQLite maps whole memory pages, and ignores a partial one at the file's end. */
+    /**
+     * The largest page size of an arm64 kernel. SQLite maps whole memory pages, and ignores a partial one at the file's
+     * end.
+     */
     private static final int MEMORY_PAGE_BYTES = 65_536;
 
     /**
@@ -83,7 +88,10 @@ final class WalIndex implements Closeable {
         throw new StorageException("the two copies of the header in SQLite's wal-index differ");
     }
 
-    /** Writes the header. No connection may begin a transaction meanwhile: it would take the half-written header for corruption, and rebuild the index. */
+    /**
+     * Writes the header. No connection may begin a transaction meanwhile: it would take the half-written header for
+     * corruption, and rebuild the index.
+     */
     void publish(WalState state) throws IOException {
         ByteBuffer first = segment(0);
         byte[] header = state.encode();
@@ -147,7 +155,10 @@ final class WalIndex implements Closeable {
         return found;
     }
 
-    /** Records that {@code frame} holds {@code page}. Readers ignore the frame until a header includes it. Frames must be added in order. */
+    /**
+     * Records that {@code frame} holds {@code page}. Readers ignore the frame until a header includes it. Frames must
+     * be added in order.
+     */
     void add(int frame, int page) throws IOException {
         int number = segmentOf(frame);
         ByteBuffer segment = segment(number);
@@ -168,8 +179,8 @@ final class WalIndex implements Closeable {
     }
 
     /**
-     * Removes a segment's entries from {@code firstEntry} on, which remain from uncommitted transactions. Removes the newest first, so that the probe sequences of older
-     * entries stay intact.
+     * Removes a segment's entries from {@code firstEntry} on, which remain from uncommitted transactions. Removes the
+     * newest first, so that the probe sequences of older entries stay intact.
      *
      * @param offset the offset of the page number of {@code firstEntry}
      */
@@ -197,7 +208,10 @@ final class WalIndex implements Closeable {
         }
     }
 
-    /** Releases the mappings without waiting for a garbage collection, because Windows cannot delete or truncate a mapped file. */
+    /**
+     * Releases the mappings without waiting for a garbage collection, because Windows cannot delete or truncate a
+     * mapped file.
+     */
     private synchronized void unmap() throws IOException {
         ByteBuffer[] mapped = segments;
         segments = new ByteBuffer[0];

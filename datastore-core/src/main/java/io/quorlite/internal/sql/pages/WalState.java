@@ -14,7 +14,8 @@ import java.nio.ByteOrder;
  * @param pageCount the size of the database in pages; undefined if there are no frames
  * @param checksum1 the first half of the last committed frame's checksum
  * @param checksum2 the second half of that checksum
- * @param salt the value that SQLite writes into new frames. Recovery accepts a frame only if this value equals the salt in the WAL's header
+ * @param salt the value that SQLite writes into new frames. Recovery accepts a frame only if this value equals the salt
+ *     in the WAL's header
  */
 record WalState(
         int change,
@@ -32,7 +33,10 @@ record WalState(
 
     private static final int CHECKSUMMED_BYTES = 40;
 
-    /** Decodes a header. The wal-index uses the host's byte order, except for the salt, which is copied from the WAL as bytes. */
+    /**
+     * Decodes a header. The wal-index uses the host's byte order, except for the salt, which is copied from the WAL as
+     * bytes.
+     */
     static WalState decode(byte[] header) {
         ByteBuffer in = ByteBuffer.wrap(header).order(ByteOrder.nativeOrder());
         if (in.getInt(0) != FORMAT) {

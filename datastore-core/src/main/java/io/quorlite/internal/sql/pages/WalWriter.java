@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Appends one transaction to the WAL and the wal-index. Readers see none of it until the state that {@link #commit} returns is published. Not thread-safe. */
+/**
+ * Appends one transaction to the WAL and the wal-index. Readers see none of it until the state that {@link #commit}
+ * returns is published. Not thread-safe.
+ */
 final class WalWriter {
     private static final int HEADER_BYTES = 32;
     private static final int SALT_AT = 16;

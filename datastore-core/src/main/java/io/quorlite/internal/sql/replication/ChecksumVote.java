@@ -35,13 +35,17 @@ import org.slf4j.Logger;
 
 /**
  * The vote on the content of each database that release 0.5 or earlier restored without a checksum. Every member
- * reports the checksum of its pages ({@link ChecksumReports}). An outvoted replica is corrupt, and only a replica with the
- * winning checksum may convert the database. From cluster version 0.6, the leader does so without waiting for a write. Thread-safe.
+ * reports the checksum of its pages ({@link ChecksumReports}). An outvoted replica is corrupt, and only a replica with
+ * the winning checksum may convert the database. From cluster version 0.6, the leader does so without waiting for a
+ * write. Thread-safe.
  */
 public final class ChecksumVote {
     public static final long TICK_MILLIS = 200;
 
-    /** How long the reports of all members are awaited. A member that was upgraded with this one may not have published its release yet. */
+    /**
+     * How long the reports of all members are awaited. A member that was upgraded with this one may not have published
+     * its release yet.
+     */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -168,9 +168,7 @@ public final class SqlLogDispatcher implements AutoCloseable {
         return databases.persist();
     }
 
-    /**
-     * Retries the WAL checkpoints that readers have blocked, and checkpoints WALs early if the disk is nearly full.
-     */
+    /** Retries the WAL checkpoints that readers have blocked, and checkpoints WALs early if the disk is nearly full. */
     public void retryCheckpoints() {
         databases.retryCheckpoints();
     }

@@ -86,8 +86,7 @@ public final class SqlRebuild implements AutoCloseable {
     }
 
     /**
-     * Starts a repair if a database needs
-     * a snapshot or is paused. Call it every {@link #TICK_MILLIS}. Does not block.
+     * Starts a repair if a database needs a snapshot or is paused. Call it every {@link #TICK_MILLIS}. Does not block.
      */
     public void tick() {
         databases.checkStatements(replication.isLeader());

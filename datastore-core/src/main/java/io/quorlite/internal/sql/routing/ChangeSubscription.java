@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers the changes of a named database to one listener, and follows that name across snapshots and restores. Holds no thread while it waits. */
+/**
+ * Delivers the changes of a named database to one listener, and follows that name across snapshots and restores. Holds
+ * no thread while it waits.
+ */
 final class ChangeSubscription {
     private static final Executor LATER = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 

@@ -14,15 +14,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Hosts, on the leader, the SQL sessions of clients connected to other members; see {@link RoutingSession}. Uses threads
- * only while sessions are active. Thread-safe; only {@link #close} blocks.
+ * Hosts, on the leader, the SQL sessions of clients connected to other members; see {@link RoutingSession}. Uses
+ * threads only while sessions are active. Thread-safe; only {@link #close} blocks.
  */
 public final class LeaderSessions implements AutoCloseable {
     public static final long TICK_MILLIS = 1_000;
 
     /**
-     * The time after which an unreachable member's sessions are closed, because each of their transactions would
-     * block all writers until its idle limit.
+     * The time after which an unreachable member's sessions are closed, because each of their transactions would block
+     * all writers until its idle limit.
      */
     private static final long UNREACHABLE_MILLIS = TimeUnit.SECONDS.toMillis(5);
 

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 
-/** Checks that this member's replica of an SQL database is current and complete enough to be exported. Thread-safe; blocks. */
+/**
+ * Checks that this member's replica of an SQL database is current and complete enough to be exported. Thread-safe;
+ * blocks.
+ */
 public final class ReplicaExportGuard {
     private final DatabaseCatalog catalog;
     private final DatabaseSessions sessions;

@@ -18,7 +18,9 @@ final class RoutingRules {
         return request.transaction().readOnly() || !RequestEffects.mayChange(request);
     }
 
-    /** Returns whether a request needs nothing from its session's earlier requests, such as an upload or the last rowid. */
+    /**
+     * Returns whether a request needs nothing from its session's earlier requests, such as an upload or the last rowid.
+     */
     static boolean isSelfContained(Request request) {
         boolean inserted = false;
         boolean changed = false;

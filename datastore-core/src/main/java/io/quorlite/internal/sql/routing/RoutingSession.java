@@ -83,7 +83,10 @@ final class RoutingSession implements Session {
         return local.inTransaction() ? local : open != null && open.inTransaction() ? open : null;
     }
 
-    /** Returns the session, local or remote, that must run the next call because it has a transaction, TEMP objects or changed settings; null if neither has. */
+    /**
+     * Returns the session, local or remote, that must run the next call because it has a transaction, TEMP objects or
+     * changed settings; null if neither has.
+     */
     private @Nullable Session stateOwner() {
         Session inTransaction = transactionOwner();
         if (inTransaction != null) {

@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/** Counts the SQL work that depends on this member's leadership, so that a planned transfer can wait for it. Thread-safe. */
+/**
+ * Counts the SQL work that depends on this member's leadership, so that a planned transfer can wait for it.
+ * Thread-safe.
+ */
 public final class WriteDrain {
     /** How long open transactions may delay a leadership transfer. New SQL writes wait meanwhile. */
     static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
@@ -25,7 +28,9 @@ public final class WriteDrain {
         this.nanoClock = nanoClock;
     }
 
-    /** Counts a transaction or an unsent response. Call it before {@link #isDraining}, so that a drain cannot miss it. */
+    /**
+     * Counts a transaction or an unsent response. Call it before {@link #isDraining}, so that a drain cannot miss it.
+     */
     void enter() {
         open.incrementAndGet();
     }

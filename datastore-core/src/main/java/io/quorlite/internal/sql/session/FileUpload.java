@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.sqlite.SQLiteErrorCode;
 
-/** The file that a session is uploading with {@link ImportStatements}, staged beside the database. Not thread-safe, except for {@link #cancel}. */
+/**
+ * The file that a session is uploading with {@link ImportStatements}, staged beside the database. Not thread-safe,
+ * except for {@link #cancel}.
+ */
 final class FileUpload {
     private static final Logger log = Loggers.getLogger(FileUpload.class);
 

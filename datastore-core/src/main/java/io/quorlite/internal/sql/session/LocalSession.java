@@ -128,9 +128,9 @@ public final class LocalSession implements Session {
     }
 
     /**
-     * A barrier that makes a linearizable read wait until this member has applied all writes committed so far. Reads at other
-     * consistency levels do not wait. They still see the session's own writes, because this member applies a write
-     * before acknowledging it.
+     * A barrier that makes a linearizable read wait until this member has applied all writes committed so far. Reads at
+     * other consistency levels do not wait. They still see the session's own writes, because this member applies a
+     * write before acknowledging it.
      */
     private final class LevelBarrier implements ReadBarrier {
         @Override
@@ -214,7 +214,9 @@ public final class LocalSession implements Session {
         }
     }
 
-    /** Returns the error of the running call. A request that has committed a part of its changes is not safe to retry. */
+    /**
+     * Returns the error of the running call. A request that has committed a part of its changes is not safe to retry.
+     */
     private SessionException reported(SqlFailure failure) {
         SessionException error = exception(failure);
         return partlyCommitted ? RequestEffects.afterPartialCommit(error) : error;
@@ -476,8 +478,8 @@ public final class LocalSession implements Session {
     }
 
     /**
-     * Returns whether the client has left a transaction, upload or cursor idle for at least {@code nanosMax}, or
-     * for any time if its reads keep the WAL too large. Does not block.
+     * Returns whether the client has left a transaction, upload or cursor idle for at least {@code nanosMax}, or for
+     * any time if its reads keep the WAL too large. Does not block.
      */
     boolean isIdleFor(long nanosMax) {
         if (!calls.tryLock()) {
@@ -492,8 +494,8 @@ public final class LocalSession implements Session {
     }
 
     /**
-     * Rolls back the transaction, discards the upload and closes the cursors if they have been idle for at least {@code nanosMax}. May take
-     * long.
+     * Rolls back the transaction, discards the upload and closes the cursors if they have been idle for at least
+     * {@code nanosMax}. May take long.
      */
     void abortIfIdle(long nanosMax) {
         if (!calls.tryLock()) {

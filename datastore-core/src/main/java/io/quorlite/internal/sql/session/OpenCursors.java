@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class OpenCursors {
     static final int MAX = 100;
 
-    /** The maximum number of cursors that stay open after their transaction. The limit bounds the cost of a client that never closes its result sets. */
+    /**
+     * The maximum number of cursors that stay open after their transaction. The limit bounds the cost of a client that
+     * never closes its result sets.
+     */
     static final int HELD_MAX = 16;
 
     /** The approximate maximum size of a page of rows. A page has at least one row, however large. */
@@ -142,7 +145,8 @@ final class OpenCursors {
     /**
      * Detaches the cursors of the transaction that has just ended.
      *
-     * @param keep whether they stay open; false if a failure ended the transaction, which may then have read uncommitted rows
+     * @param keep whether they stay open; false if a failure ended the transaction, which may then have read
+     *     uncommitted rows
      */
     void endOfTransaction(boolean keep) {
         if (open.isEmpty()) {

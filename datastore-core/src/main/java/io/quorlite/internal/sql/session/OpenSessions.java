@@ -118,7 +118,9 @@ public final class OpenSessions implements AutoCloseable {
         var unused = closeWithin(Long.MAX_VALUE);
     }
 
-    /** Closes like {@link #close}, but returns false if a call is still running after {@code nanosMax}. May be repeated. */
+    /**
+     * Closes like {@link #close}, but returns false if a call is still running after {@code nanosMax}. May be repeated.
+     */
     public boolean closeWithin(long nanosMax) {
         synchronized (this) {
             closed = true;

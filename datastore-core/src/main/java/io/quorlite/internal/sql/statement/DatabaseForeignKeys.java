@@ -6,9 +6,11 @@ import io.quorlite.internal.sql.statement.StatementTraits.Role;
 import java.util.Set;
 
 /**
- * The foreign key setting of a database, {@code PRAGMA quorlite_foreign_keys}, which applies to every connection that has no setting of its own.
+ * The foreign key setting of a database, {@code PRAGMA quorlite_foreign_keys}, which applies to every connection that
+ * has no setting of its own.
  *
- * <p>The setting is off while the schema has a view with a reserved name. It is therefore transactional, and is replicated, backed up and dropped with the database's pages.
+ * <p>The setting is off while the schema has a view with a reserved name. It is therefore transactional, and is
+ * replicated, backed up and dropped with the database's pages.
  */
 public final class DatabaseForeignKeys {
     static final String PRAGMA = "quorlite_foreign_keys";

@@ -11,9 +11,9 @@ import org.sqlite.SQLiteConnection;
 
 /**
  * A size limit on an SQL database's file, enforced by SQLite's {@code max_page_count}. While a client's statement runs,
- * the limit comes from the {@link SqlQuota} and the free disk space; while a committed log entry is applied, only from the latter.
- * The limit must be lifted for all other writes, such as commits and the replay of preempted transactions. Used only by
- * the holder of the database's write lock.
+ * the limit comes from the {@link SqlQuota} and the free disk space; while a committed log entry is applied, only from
+ * the latter. The limit must be lifted for all other writes, such as commits and the replay of preempted transactions.
+ * Used only by the holder of the database's write lock.
  */
 public final class FileLimit {
     /**
@@ -58,7 +58,8 @@ public final class FileLimit {
     }
 
     /**
-     * Limits the file to its quota and the free disk space for a client's statement, until {@link #lift}. A file above its quota cannot grow.
+     * Limits the file to its quota and the free disk space for a client's statement, until {@link #lift}. A file above
+     * its quota cannot grow.
      */
     void setForClient() {
         long free = space.freeBytes();
@@ -109,7 +110,8 @@ public final class FileLimit {
     }
 
     /**
-     * Returns the error to report for a write that exceeds the limit of {@link #setForClient}, or null if there is no limit.
+     * Returns the error to report for a write that exceeds the limit of {@link #setForClient}, or null if there is no
+     * limit.
      */
     @Nullable WriteRejection quotaRejection() {
         if (limitedByDisk) {

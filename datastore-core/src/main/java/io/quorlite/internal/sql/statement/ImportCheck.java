@@ -32,9 +32,9 @@ import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Checks an untrusted database file before its pages replace a database. Once replicated, a corrupt page or a schema that
- * SQLite cannot load would be on every member, and no snapshot could repair it. Single-use; {@link #cancel} may be called
- * from any thread.
+ * Checks an untrusted database file before its pages replace a database. Once replicated, a corrupt page or a schema
+ * that SQLite cannot load would be on every member, and no snapshot could repair it. Single-use; {@link #cancel} may be
+ * called from any thread.
  */
 public final class ImportCheck {
     private static final Logger log = Loggers.getLogger(ImportCheck.class);
@@ -58,7 +58,9 @@ public final class ImportCheck {
     private static final int UTF_8 = 1;
     private static final int STEPS_PER_CANCEL_CHECK = 10_000;
 
-    /** Finds rows of the schema that SQLite accepts but would never write, and that {@link SchemaObject} would misread. */
+    /**
+     * Finds rows of the schema that SQLite accepts but would never write, and that {@link SchemaObject} would misread.
+     */
     private static final String IRREGULAR_OBJECTS = """
         SELECT count(*) FROM main.sqlite_schema
         WHERE type IS NULL OR type NOT IN ('table', 'index', 'view', 'trigger')
@@ -226,7 +228,10 @@ public final class ImportCheck {
         requireReadableValues(connection);
     }
 
-    /** Rejects a stored value above the size limit. Evaluates nothing in the schema, so any connection gives the same result. */
+    /**
+     * Rejects a stored value above the size limit. Evaluates nothing in the schema, so any connection gives the same
+     * result.
+     */
     public static void requireReadableValues(Connection connection) throws SQLException, SqlFailure {
         for (String table : texts(connection, TABLES_BY_ROOT + "> 0")) {
             List<String> columns =
@@ -300,7 +305,10 @@ public final class ImportCheck {
         }
     }
 
-    /** Compares a table with its indexes, which {@code quick_check} omits. SQLite reports a difference as corruption when a client changes the row. */
+    /**
+     * Compares a table with its indexes, which {@code quick_check} omits. SQLite reports a difference as corruption
+     * when a client changes the row.
+     */
     private static void checkIndexes(Connection connection, String table) throws SQLException, SqlFailure {
         try {
             for (String finding : texts(connection, "PRAGMA main.integrity_check(" + quoted(table, "'") + ")")) {

@@ -24,7 +24,10 @@ record Pragma(String name, @Nullable String argument) {
         WRITE,
         /** The pragma is accepted but ignored, because it only tunes performance or lock waits. */
         NOTHING,
-        /** The pragma assigns a setting that Quorlite manages. It is ignored if that is harmless or changes nothing, and otherwise rejected. */
+        /**
+         * The pragma assigns a setting that Quorlite manages. It is ignored if that is harmless or changes nothing, and
+         * otherwise rejected.
+         */
         FIXED_SETTING,
         /** The pragma assigns a setting of the client's connection. */
         CONNECTION_SETTING

@@ -104,7 +104,8 @@ final class PreparedStatements {
     }
 
     /**
-     * Sets the current version of the database schema. Statements that were cached under another version are prepared again.
+     * Sets the current version of the database schema. Statements that were cached under another version are prepared
+     * again.
      *
      * @param number the version, or {@link ChangeCounter#UNKNOWN} to bypass cached column metadata
      * @return whether the schema may have changed since the previous call
@@ -119,8 +120,8 @@ final class PreparedStatements {
     }
 
     /**
-     * Makes all statements be prepared again before their next use. SQLite notices another connection's schema change only when a statement reads the database, which
-     * neither {@code EXPLAIN} nor {@link #describe} does.
+     * Makes all statements be prepared again before their next use. SQLite notices another connection's schema change
+     * only when a statement reads the database, which neither {@code EXPLAIN} nor {@link #describe} does.
      */
     void invalidate() {
         generation++;

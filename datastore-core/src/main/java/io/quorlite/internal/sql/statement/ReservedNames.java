@@ -12,7 +12,8 @@ import java.util.Map;
 
 /**
  * Hides Quorlite's internal tables and views, whose names start with {@code _quorlite}, and keeps clients from using
- * such names. Schema migration tools assume that they own every table: they would drop an internal table, or reject the database as not empty.
+ * such names. Schema migration tools assume that they own every table: they would drop an internal table, or reject the
+ * database as not empty.
  *
  * <p>SQLite cannot filter its schema table. Each connection therefore has filtered views of it, and queries are
  * rewritten to use those.
@@ -72,7 +73,8 @@ public final class ReservedNames {
     }
 
     /**
-     * Rewrites a pragma that would show internal objects, or the state of a pooled connection, as a query of a view. Returns any other pragma unchanged.
+     * Rewrites a pragma that would show internal objects, or the state of a pooled connection, as a query of a view.
+     * Returns any other pragma unchanged.
      */
     static String rewrite(String sql, String pragma) {
         String view = PRAGMAS.get(pragma);

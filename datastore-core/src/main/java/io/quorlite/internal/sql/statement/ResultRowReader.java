@@ -132,7 +132,9 @@ final class ResultRowReader {
         return copy;
     }
 
-    /** Copies a value's bytes as they are stored. For TEXT they are UTF-8, the only encoding of a replicated database. */
+    /**
+     * Copies a value's bytes as they are stored. For TEXT they are UTF-8, the only encoding of a replicated database.
+     */
     private byte[] copyThenCharge(DB db, long pointer, int column, boolean text) throws SQLException {
         byte[] copy = Objects.requireNonNullElse(db.column_blob(pointer, column), EMPTY); // null for an empty value
         charge(copy.length, text);

@@ -10,11 +10,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.sqlite.SQLiteErrorCode;
 
-/** Checks a schema that SQLite's own statements did not build: one that a client edited with {@code PRAGMA writable_schema}, or that of an imported file. Stateless. */
+/**
+ * Checks a schema that SQLite's own statements did not build: one that a client edited with {@code PRAGMA
+ * writable_schema}, or that of an imported file. Stateless.
+ */
 public final class SchemaCheck {
     /**
-     * Matches the findings of {@code PRAGMA quick_check} that leave the database usable: pages that became unreachable when their table was removed from the schema, a
-     * full-text index that is out of date, and rows written with {@code PRAGMA ignore_check_constraints}.
+     * Matches the findings of {@code PRAGMA quick_check} that leave the database usable: pages that became unreachable
+     * when their table was removed from the schema, a full-text index that is out of date, and rows written with
+     * {@code PRAGMA ignore_check_constraints}.
      */
     private static final Pattern HARMLESS = Pattern.compile(
             "^ok$|^\\*\\*\\* in database|never used|^max rootpage|inverted index|^fts5:|^CHECK constraint failed");
@@ -26,14 +30,16 @@ public final class SchemaCheck {
         StackGuard.rejectTooDeep(connection);
     }
 
-    /** Rejects a database whose schema does not match its pages. Reads the whole database. Must run on a large stack. */
+    /**
+     * Rejects a database whose schema does not match its pages. Reads the whole database. Must run on a large stack.
+     */
     public static void requireConsistent(Connection connection) throws SQLException, SqlFailure {
         requireHarmlessFindings(connection, "quick_check");
     }
 
     /**
-     * Rejects an edited schema that does not match its pages. Unlike {@link #requireConsistent}, also compares each index with its table, because
-     * an edit can redefine either. Must run on a large stack.
+     * Rejects an edited schema that does not match its pages. Unlike {@link #requireConsistent}, also compares each
+     * index with its table, because an edit can redefine either. Must run on a large stack.
      */
     static void requireValidEdit(Connection connection) throws SQLException, SqlFailure {
         requireHarmlessFindings(connection, "integrity_check");

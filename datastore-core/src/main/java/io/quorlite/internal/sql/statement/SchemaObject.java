@@ -15,7 +15,10 @@ import java.util.Locale;
  * @param table the lower-case name of the table or view that the object is, or belongs to
  */
 record SchemaObject(String type, String table, String sql) {
-    /** Selects all objects. After a client has edited the schema, any column may be null, and the type may be in upper case. */
+    /**
+     * Selects all objects. After a client has edited the schema, any column may be null, and the type may be in upper
+     * case.
+     */
     private static final String ALL =
             "SELECT iif(lower(type) = 'table' AND rootpage = 0, 'virtual', lower(ifnull(type, ''))) AS kind, ifnull(tbl_name, ''), sql FROM (SELECT * FROM main.sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema) WHERE sql IS NOT NULL";
 

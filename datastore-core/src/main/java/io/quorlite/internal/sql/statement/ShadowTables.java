@@ -36,7 +36,10 @@ final class ShadowTables {
 
     private ShadowTables() {}
 
-    /** Rejects a schema change that drops or alters a shadow table, or attaches a trigger, an index or a foreign key to one. */
+    /**
+     * Rejects a schema change that drops or alters a shadow table, or attaches a trigger, an index or a foreign key to
+     * one.
+     */
     static void rejectChange(Connection connection, String sql) throws SQLException, SqlFailure {
         List<String> targets = targets(sql);
         if (!targets.isEmpty()) {

@@ -180,7 +180,10 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         }
     }
 
-    /** Makes the results of this connection repeatable on the write connection. Call it before the first {@link #beginRead}. */
+    /**
+     * Makes the results of this connection repeatable on the write connection. Call it before the first
+     * {@link #beginRead}.
+     */
     void makeReplayable() {
         replayable = true;
     }
@@ -361,7 +364,10 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         }
     }
 
-    /** Throws if SQLite has ended the read transaction. A statement would then take a new snapshot, which might include a commit that is not replicated yet. */
+    /**
+     * Throws if SQLite has ended the read transaction. A statement would then take a new snapshot, which might include
+     * a commit that is not replicated yet.
+     */
     private void requireTransaction() throws SqlFailure {
         if (!begun) {
             throw SqlFailure.conflict("an earlier error ended the read transaction; retry it");
@@ -381,7 +387,9 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         }
     }
 
-    /** Returns how often this method was called since the running query's cancellation. May be called from any thread. */
+    /**
+     * Returns how often this method was called since the running query's cancellation. May be called from any thread.
+     */
     long checkCancelled() {
         synchronized (context) {
             return interruptRequested ? ++cancelledChecks : 0;

@@ -221,7 +221,10 @@ public final class SqlReaders implements AutoCloseable {
         };
     }
 
-    /** Notes that a transaction keeps a borrowed connection between its statements, so that idle transactions do not block other readers. */
+    /**
+     * Notes that a transaction keeps a borrowed connection between its statements, so that idle transactions do not
+     * block other readers.
+     */
     public void holdForTransaction(ReadConnection<SqlReader> connection) {
         if (TRANSACTIONS.tryAcquire()) {
             synchronized (idle) {
@@ -327,7 +330,10 @@ public final class SqlReaders implements AutoCloseable {
         }
     }
 
-    /** Returns the highest number of these checks through which one query has ignored its cancellation. Call it every second. */
+    /**
+     * Returns the highest number of these checks through which one query has ignored its cancellation. Call it every
+     * second.
+     */
     public long checkCancelled() {
         synchronized (idle) {
             return borrowed.keySet().stream()

@@ -30,7 +30,8 @@ import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
 
 /**
- * A write connection of a database. Only one write connection of a database has an open transaction at a time. Not thread-safe, except for {@link #interrupt} and the methods that say so.
+ * A write connection of a database. Only one write connection of a database has an open transaction at a time. Not
+ * thread-safe, except for {@link #interrupt} and the methods that say so.
  */
 public final class SqlWriter implements AutoCloseable {
 
@@ -224,8 +225,8 @@ public final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Makes SQLite forget a schema that it may have parsed from edits that are now rolled back. SQLite would keep that schema, because an edit does not change the version
-     * number, and a later write would then corrupt the database.
+     * Makes SQLite forget a schema that it may have parsed from edits that are now rolled back. SQLite would keep that
+     * schema, because an edit does not change the version number, and a later write would then corrupt the database.
      */
     private void discardEditedSchema() {
         try {
@@ -284,7 +285,8 @@ public final class SqlWriter implements AutoCloseable {
     /**
      * Runs a statement that writes, and returns its outcome.
      *
-     * @throws SQLException if it fails for a reason specific to this machine, such as an I/O error, which leaves its effects unknown
+     * @throws SQLException if it fails for a reason specific to this machine, such as an I/O error, which leaves its
+     *     effects unknown
      */
     public StatementOutcome write(String sql, List<SqlValue> parameters, RowSink sink, boolean countsChanges)
             throws SQLException {
@@ -329,14 +331,18 @@ public final class SqlWriter implements AutoCloseable {
                         > 0;
     }
 
-    /** Makes SQLite parse the schema again on next use. Needed if the schema may have changed although its version number is the same. */
+    /**
+     * Makes SQLite parse the schema again on next use. Needed if the schema may have changed although its version
+     * number is the same.
+     */
     public void resetSchema() throws SQLException {
         execute(connection, "PRAGMA writable_schema = RESET");
         schemaChanged();
     }
 
     /**
-     * Checks the schema after a client has edited it directly, and raises its version number so that all connections reload it.
+     * Checks the schema after a client has edited it directly, and raises its version number so that all connections
+     * reload it.
      *
      * @param versionBefore the schema's version number before the transaction
      */
@@ -401,7 +407,10 @@ public final class SqlWriter implements AutoCloseable {
         return connection.getDatabase().changes();
     }
 
-    /** Returns the number of rows that the last {@link #write} changed, including those changed by triggers and foreign key actions. */
+    /**
+     * Returns the number of rows that the last {@link #write} changed, including those changed by triggers and foreign
+     * key actions.
+     */
     public long changesWithTriggers() throws SQLException {
         return connection.getDatabase().total_changes() - totalChangesBeforeWrite;
     }
@@ -436,9 +445,7 @@ public final class SqlWriter implements AutoCloseable {
         run("DELETE FROM " + CHANGED, List.of(), RowSink.DISCARD);
     }
 
-    /**
-     * Sets the timeout, in nanoseconds, for clients' statements on this write connection.
-     */
+    /** Sets the timeout, in nanoseconds, for clients' statements on this write connection. */
     public void limitStatements(LongSupplier nanos) throws SQLException {
         deadline.setTimeout(nanos);
         ProgressHandler.setHandler(connection, PROGRESS_INSTRUCTIONS, new ProgressHandler() {
@@ -466,8 +473,8 @@ public final class SqlWriter implements AutoCloseable {
     /**
      * Starts or ends the free space and quota checks for a client's statement that may grow the database.
      *
-     * @param rejectionCheck polled while the statement runs; if it returns a reason to reject writes, the statement is aborted.
-     *     Null ends the checks.
+     * @param rejectionCheck polled while the statement runs; if it returns a reason to reject writes, the statement is
+     *     aborted. Null ends the checks.
      */
     public void setGrowing(@Nullable Supplier<@Nullable WriteRejection> rejectionCheck) {
         growing = rejectionCheck;
@@ -571,7 +578,10 @@ public final class SqlWriter implements AutoCloseable {
         return known;
     }
 
-    /** Returns whether the database's {@link DatabaseForeignKeys} setting is off, including changes of the open transaction. */
+    /**
+     * Returns whether the database's {@link DatabaseForeignKeys} setting is off, including changes of the open
+     * transaction.
+     */
     public boolean isDatabaseForeignKeysOff() throws SQLException {
         Boolean known = databaseForeignKeysOff;
         if (known == null) {

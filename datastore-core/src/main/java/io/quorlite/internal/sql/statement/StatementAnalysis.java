@@ -21,7 +21,10 @@ final class StatementAnalysis {
     private static final int TEMP = 1;
     private static final int SCHEMA_ROOT_PAGE = 1;
 
-    /** The flag of SQLite's {@code OpenWrite} bytecode instruction that means its operand is a register instead of a root page. */
+    /**
+     * The flag of SQLite's {@code OpenWrite} bytecode instruction that means its operand is a register instead of a
+     * root page.
+     */
     private static final int ROOT_IN_REGISTER = 0x10;
 
     /**

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Determines the traits of statements, and rejects those that would reach beyond the database. Results are
- * cached by SQL string until the schema changes. Belongs to one connection; not thread-safe.
+ * Determines the traits of statements, and rejects those that would reach beyond the database. Results are cached by
+ * SQL string until the schema changes. Belongs to one connection; not thread-safe.
  */
 final class StatementClassifier {
 

@@ -8,10 +8,11 @@ import java.util.Set;
  *
  * @param sql the SQL to run, which for a few statements is a rewrite of the client's SQL
  * @param functions the names of the functions that the statement calls, directly or through the schema
- * @param clockFreeFunctions the date functions that must not read the current time in this statement, as a mask of {@link TimeFunction#bit}s
+ * @param clockFreeFunctions the date functions that must not read the current time in this statement, as a mask of
+ *     {@link TimeFunction#bit}s
  * @param rowid its effect on {@code last_insert_rowid()}
- * @param valueBytesMax the size limit for one value or row when a client runs the statement. This limit bounds the memory of a statement with many large expressions, which
- *     SQLite cannot interrupt between two expressions
+ * @param valueBytesMax the size limit for one value or row when a client runs the statement. This limit bounds the
+ *     memory of a statement with many large expressions, which SQLite cannot interrupt between two expressions
  */
 public record StatementTraits(
         Role role,
@@ -73,12 +74,17 @@ public record StatementTraits(
         return new StatementTraits(role, text, effects, functions, clockFreeFunctions, rowid, valueBytesMax);
     }
 
-    /** Returns whether the statement reports a changed-row count, as {@code INSERT}, {@code UPDATE} and {@code DELETE} do. */
+    /**
+     * Returns whether the statement reports a changed-row count, as {@code INSERT}, {@code UPDATE} and {@code DELETE}
+     * do.
+     */
     public boolean countsChanges() {
         return effects.contains(Effect.COUNTS_CHANGES);
     }
 
-    /** Returns whether the statement calls {@code last_insert_rowid()}, {@code changes()} or {@code total_changes()}. */
+    /**
+     * Returns whether the statement calls {@code last_insert_rowid()}, {@code changes()} or {@code total_changes()}.
+     */
     public boolean readsSessionState() {
         return functions.contains("last_insert_rowid")
                 || functions.contains("changes")
@@ -95,7 +101,9 @@ public record StatementTraits(
         return effects.contains(Effect.CHANGES_SCHEMA);
     }
 
-    /** Returns whether the statement writes to the schema table or sets its version directly, bypassing SQLite's checks. */
+    /**
+     * Returns whether the statement writes to the schema table or sets its version directly, bypassing SQLite's checks.
+     */
     public boolean editsSchema() {
         return effects.contains(Effect.EDITS_SCHEMA);
     }
@@ -105,7 +113,10 @@ public record StatementTraits(
         return effects.contains(Effect.ANALYZES);
     }
 
-    /** Returns whether the statement may change the query planner's statistics, with {@code ANALYZE} or by writing to their tables. */
+    /**
+     * Returns whether the statement may change the query planner's statistics, with {@code ANALYZE} or by writing to
+     * their tables.
+     */
     public boolean changesStatistics() {
         return analyzes() || effects.contains(Effect.EDITS_STATISTICS);
     }
@@ -140,7 +151,10 @@ public record StatementTraits(
         return pragma != null && pragma.name().equals(name);
     }
 
-    /** Returns whether preparing the statement already has side effects, so that it must not be prepared just to describe it. */
+    /**
+     * Returns whether preparing the statement already has side effects, so that it must not be prepared just to
+     * describe it.
+     */
     boolean runsWhenPrepared() {
         return role != Role.QUERY && Pragma.isPragma(sql);
     }

@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** The names that a change of each b-tree affects: its table, and the virtual tables and views that are built on that table. Belongs to one schema version. Immutable. */
+/**
+ * The names that a change of each b-tree affects: its table, and the virtual tables and views that are built on that
+ * table. Belongs to one schema version. Immutable.
+ */
 public final class TableRoots {
     private final Map<Integer, String> tables = new HashMap<>();
     private final Map<String, Set<String>> dependents = new HashMap<>();

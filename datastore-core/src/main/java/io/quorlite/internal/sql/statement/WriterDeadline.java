@@ -8,8 +8,8 @@ import org.sqlite.SQLiteConnection;
 /** The timeout and the cancellation of the client's statement that runs on a write connection. Thread-safe. */
 public final class WriterDeadline {
     /**
-     * The number of checks for which a statement may ignore its interrupt, in addition to a tenth of its timeout. Counting
-     * checks instead of seconds excludes pauses of the whole process.
+     * The number of checks for which a statement may ignore its interrupt, in addition to a tenth of its timeout.
+     * Counting checks instead of seconds excludes pauses of the whole process.
      */
     private static final int GRACE_CHECKS = 5;
 
@@ -71,7 +71,10 @@ public final class WriterDeadline {
         }
     }
 
-    /** Interrupts a statement that has timed out, because SQLite polls the timeout only after thousands of rows. Call it every second. */
+    /**
+     * Interrupts a statement that has timed out, because SQLite polls the timeout only after thousands of rows. Call it
+     * every second.
+     */
     public synchronized void check() throws SQLException {
         if (isOverdue()) {
             overdueChecks++;
@@ -79,7 +82,9 @@ public final class WriterDeadline {
         }
     }
 
-    /** Returns whether the running statement has ignored its timeout, for example in a function that does not return. */
+    /**
+     * Returns whether the running statement has ignored its timeout, for example in a function that does not return.
+     */
     public synchronized boolean isHung() {
         return overdueChecks > graceChecks(nanosMax);
     }

@@ -6,8 +6,9 @@ import java.sql.SQLException;
 import java.util.Collections;
 
 /**
- * Recognizes the queries that write, although their bytecode does not: those that call FTS3's and FTS4's {@code optimize()}, or read the table {@code pragma_optimize}. Both run
- * further statements internally. A follower recognizes them by name, with {@link SqlText#namesOptimize}.
+ * Recognizes the queries that write, although their bytecode does not: those that call FTS3's and FTS4's
+ * {@code optimize()}, or read the table {@code pragma_optimize}. Both run further statements internally. A follower
+ * recognizes them by name, with {@link SqlText#namesOptimize}.
  */
 final class WritingQueries {
     private static final String FUNCTION = "optimize";

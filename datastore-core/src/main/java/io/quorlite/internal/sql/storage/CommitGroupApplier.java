@@ -28,7 +28,9 @@ final class CommitGroupApplier {
      */
     private static final long RETRY_SPACE_BYTES = 16 << 20;
 
-    /** The time after a full disk before the file is reopened to empty its WAL, which may itself fail for lack of space. */
+    /**
+     * The time after a full disk before the file is reopened to empty its WAL, which may itself fail for lack of space.
+     */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The approximate heap size of a task in the apply queue. */

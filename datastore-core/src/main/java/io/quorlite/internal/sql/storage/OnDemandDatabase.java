@@ -86,7 +86,10 @@ final class OnDemandDatabase {
         return restored;
     }
 
-    /** Waits until the members have verified a small replica that has no checksum. As with the scrub, reads of a large one do not wait. */
+    /**
+     * Waits until the members have verified a small replica that has no checksum. As with the scrub, reads of a large
+     * one do not wait.
+     */
     void awaitVerified() throws SqlFailure {
         if (committedBytes <= VERIFIED_AT_OPEN_BYTES) {
             restored.awaitVote();
@@ -205,7 +208,10 @@ final class OnDemandDatabase {
         return usedNanos;
     }
 
-    /** Verifies the next pages without opening the database, and reports a corrupt page to the database's health. Must not overlap the application of a log entry. Returns whether the pass has ended. */
+    /**
+     * Verifies the next pages without opening the database, and reports a corrupt page to the database's health. Must
+     * not overlap the application of a log entry. Returns whether the pass has ended.
+     */
     boolean scrub(PageScrub pass, long bytesMax) {
         try {
             OpenDatabase now;
@@ -271,7 +277,10 @@ final class OnDemandDatabase {
         leadingTerm.set(term);
     }
 
-    /** Stops accepting writes. Waits for the running statement without this object's lock, which the member's timer needs. */
+    /**
+     * Stops accepting writes. Waits for the running statement without this object's lock, which the member's timer
+     * needs.
+     */
     void follow() {
         OpenDatabase led;
         synchronized (this) {
@@ -289,7 +298,10 @@ final class OnDemandDatabase {
         }
     }
 
-    /** Enforces the statement timeout. A hung statement leaves a leader its reads, but suspends the database of a follower, which cannot apply the log. Does not block. */
+    /**
+     * Enforces the statement timeout. A hung statement leaves a leader its reads, but suspends the database of a
+     * follower, which cannot apply the log. Does not block.
+     */
     void checkWriter(boolean leads) {
         OpenDatabase now = open;
         if (now == null) {

@@ -39,17 +39,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This member's replica of one SQL database. It connects the log and the clients' sessions to the database's
- * {@link OnDemandDatabase}, and stops them in order when it closes. Thread-safe; the calls that deliver log entries must
- * come from one thread, in log order.
+ * {@link OnDemandDatabase}, and stops them in order when it closes. Thread-safe; the calls that deliver log entries
+ * must come from one thread, in log order.
  */
 public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     /** The idle time after which the file is closed. */
     static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-    /** How long a read waits for this database to apply earlier writes, in addition to the request timeout. A large write takes long to apply. */
+    /**
+     * How long a read waits for this database to apply earlier writes, in addition to the request timeout. A large
+     * write takes long to apply.
+     */
     private static final long APPLY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The idle time after which a transaction is aborted if it keeps the WAL from being checkpointed and the WAL is large. */
+    /**
+     * The idle time after which a transaction is aborted if it keeps the WAL from being checkpointed and the WAL is
+     * large.
+     */
     private static final long BLOCKING_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
@@ -132,8 +138,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      *
      * @param file the database file, which is created on first use
      * @param id the cluster-wide database id
-     * @param dispatched tracks the log index up to which the Raft apply thread has called {@link #apply} for all of this
-     *     database's entries
+     * @param dispatched tracks the log index up to which the Raft apply thread has called {@link #apply} for all of
+     *     this database's entries
      * @param quota the size quota shared by all databases
      * @param beforeOpen called before a use opens the file
      */
@@ -303,7 +309,10 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return sessions;
     }
 
-    /** Returns the last commit group and log entry that this database has applied; see {@link OnDemandDatabase#position}. */
+    /**
+     * Returns the last commit group and log entry that this database has applied; see
+     * {@link OnDemandDatabase#position}.
+     */
     CommitGroupPosition position() {
         return file.position();
     }
@@ -386,7 +395,10 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return health.needsSnapshot();
     }
 
-    /** Returns whether applying is paused, by a full disk, an error or a hung statement. Only a leader with a hung statement still serves reads. */
+    /**
+     * Returns whether applying is paused, by a full disk, an error or a hung statement. Only a leader with a hung
+     * statement still serves reads.
+     */
     public boolean isPaused() {
         return health.isOutOfSpace() || health.isSuspended() || file.hasHungWriter() || file.isPinnedByHungReader();
     }
@@ -409,7 +421,10 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                 || !released().isDone();
     }
 
-    /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
+    /**
+     * Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error
+     * has passed.
+     */
     public boolean isResumeDue() {
         return !isBlockedByStatement() && (health.isSuspended() ? health.isRetryDue() : applier.hasSpaceToResume());
     }
@@ -531,7 +546,10 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         }
     }
 
-    /** Queues the verification of the next pages. The future has true if the pass has ended, and never completes if the database stops applying. */
+    /**
+     * Queues the verification of the next pages. The future has true if the pass has ended, and never completes if the
+     * database stops applying.
+     */
     CompletableFuture<Boolean> scrub(PageScrub pass, long bytesMax) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         queue.addAfterDispatched(() -> ended.complete(file.scrub(pass, bytesMax)));

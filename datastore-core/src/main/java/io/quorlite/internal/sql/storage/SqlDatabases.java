@@ -30,8 +30,8 @@ import org.slf4j.Logger;
  */
 public final class SqlDatabases implements AutoCloseable {
     /**
-     * The maximum size of a commit group that is replicated by statements, in bytes. It is the size at which
-     * a group stops admitting transactions, plus the maximum size of the last transaction admitted.
+     * The maximum size of a commit group that is replicated by statements, in bytes. It is the size at which a group
+     * stops admitting transactions, plus the maximum size of the last transaction admitted.
      */
     public static final int COMMIT_GROUP_BYTES_MAX = (int) (OpenCommitGroup.BYTES_MAX + StatementRecorder.BYTES_MAX);
 
@@ -121,7 +121,8 @@ public final class SqlDatabases implements AutoCloseable {
      *
      * @param groupCounts the number of commit groups that each database should have applied at {@code index}, by
      *     database id
-     * @param incomplete the ids of the databases whose next commit group has only some of its entries at or below {@code index}
+     * @param incomplete the ids of the databases whose next commit group has only some of its entries at or below
+     *     {@code index}
      * @param index the applied index of the key-value store
      * @return the index after which the log must be replayed for lagging databases; {@code index} if none is lagging
      */
@@ -406,7 +407,10 @@ public final class SqlDatabases implements AutoCloseable {
         dispatched.set(index);
     }
 
-    /** Notes that the log has reached {@code term}, so that the incomplete commit groups of earlier terms can be discarded. All entries of those terms must have been dispatched. */
+    /**
+     * Notes that the log has reached {@code term}, so that the incomplete commit groups of earlier terms can be
+     * discarded. All entries of those terms must have been dispatched.
+     */
     public void termReached(long term) {
         if (term > latestTerm) {
             latestTerm = term;
@@ -525,12 +529,18 @@ public final class SqlDatabases implements AutoCloseable {
         return Stream.concat(Stream.ofNullable(renewing), databases.values().stream());
     }
 
-    /** Returns a future that is incomplete after {@link #close} while a hung statement could still write to a database's files. */
+    /**
+     * Returns a future that is incomplete after {@link #close} while a hung statement could still write to a database's
+     * files.
+     */
     public CompletableFuture<?> released() {
         return released;
     }
 
-    /** Closes one of several databases, which share one grace period for their statements. Returns whether that period is used up. */
+    /**
+     * Closes one of several databases, which share one grace period for their statements. Returns whether that period
+     * is used up.
+     */
     private static boolean closeInSeries(SqlDatabase database, boolean graceUsed, Consumer<SqlDatabase> close) {
         if (graceUsed) {
             database.skipGrace();

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Operations on an SQL database file that is not in use, such as a snapshot or backup. Stateless. */
 public final class SqlFile {
-    /** Matches SQLite's errors for a schema that uses a function or collation of the embedding application, which is not available here. */
+    /**
+     * Matches SQLite's errors for a schema that uses a function or collation of the embedding application, which is not
+     * available here.
+     */
     private static final Pattern UNKNOWN_EXTENSION =
             Pattern.compile("no such collation|no such function|unknown function");
 
@@ -45,7 +48,9 @@ public final class SqlFile {
         DatabaseCopies.sync(file);
     }
 
-    /** Returns the position of a database that has no WAL, or null if it can only be learned by opening the database. */
+    /**
+     * Returns the position of a database that has no WAL, or null if it can only be learned by opening the database.
+     */
     static @Nullable CommitGroupPosition position(Path file) throws IOException {
         if (Files.exists(DatabaseFiles.sibling(file, ".install"))) {
             return null;
@@ -58,7 +63,8 @@ public final class SqlFile {
     }
 
     /**
-     * Verifies the file's pages against their checksum. If the database is not replicated by pages yet, verifies its B-trees instead.
+     * Verifies the file's pages against their checksum. If the database is not replicated by pages yet, verifies its
+     * B-trees instead.
      *
      * @return the number of commit groups that it has applied
      * @throws CorruptDatabaseException if the file is corrupt or is not a Quorlite database
@@ -94,8 +100,8 @@ public final class SqlFile {
     }
 
     /**
-     * Prepares a copy of an SQL database for a backup, which may be restored under another Raft log. Stores the number of commit groups in a {@link CommitGroupTable}, with a
-     * log index of 0, and reclaims free pages. Can be repeated.
+     * Prepares a copy of an SQL database for a backup, which may be restored under another Raft log. Stores the number
+     * of commit groups in a {@link CommitGroupTable}, with a log index of 0, and reclaims free pages. Can be repeated.
      *
      * @return the number of commit groups that the database has applied
      */

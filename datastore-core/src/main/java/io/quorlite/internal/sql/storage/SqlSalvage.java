@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Copies the newest intact version of each of a stopped member's SQL databases. Only reads the member's files. Stateless. */
+/**
+ * Copies the newest intact version of each of a stopped member's SQL databases. Only reads the member's files.
+ * Stateless.
+ */
 public final class SqlSalvage {
     private static final Logger log = Loggers.getLogger(SqlSalvage.class);
 
@@ -48,10 +51,13 @@ public final class SqlSalvage {
         }
     }
 
-    /** Copies a database from one directory to another, if a version with a commit group passes verification.
+    /**
+     * Copies a database from one directory to another, if a version with a commit group passes verification.
      *
-     * @param reported the checksum that the members have reported for a restored database without a stamp; null if there is none
-     * @return the tables that any readable schema of the database names */
+     * @param reported the checksum that the members have reported for a restored database without a stamp; null if
+     *     there is none
+     * @return the tables that any readable schema of the database names
+     */
     public static SortedSet<String> copy(Path from, Path to, long id, @Nullable Long reported) throws IOException {
         Path file = DatabaseFiles.sqlFile(from, id);
         Path target = DatabaseFiles.sqlFile(to, id);

@@ -6,7 +6,10 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
-/** Verifies the pages of all SQL databases in the background, one slice at a time. The first pass after a start reads 10 MiB per second. Later passes read 1 MiB per second, after a pause of an hour. Not thread-safe. */
+/**
+ * Verifies the pages of all SQL databases in the background, one slice at a time. The first pass after a start reads 10
+ * MiB per second. Later passes read 1 MiB per second, after a pause of an hour. Not thread-safe.
+ */
 public final class SqlScrub {
     public static final long TICK_MILLIS = 100;
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The committed chunks of a database's large commit groups, which wait on disk for their group's last chunk. The files are unlinked as soon as they are open; after a restart,
- * the Raft log delivers the chunks again. Thread-safe.
+ * The committed chunks of a database's large commit groups, which wait on disk for their group's last chunk. The files
+ * are unlinked as soon as they are open; after a restart, the Raft log delivers the chunks again. Thread-safe.
  */
 final class StagedChunks {
     private static final Logger log = Loggers.getLogger(StagedChunks.class);
@@ -107,7 +107,10 @@ final class StagedChunks {
         group.length += Integer.BYTES + pages.length;
     }
 
-    /** Notes that a commit group's last entry has arrived. Other groups with the same or a lower sequence number can no longer take effect. */
+    /**
+     * Notes that a commit group's last entry has arrived. Other groups with the same or a lower sequence number can no
+     * longer take effect.
+     */
     synchronized void ended(SqlEntry last) {
         Staged own = last instanceof PageChunk chunk ? groups.get(chunk.group()) : null;
         if (own != null) {
@@ -178,7 +181,10 @@ final class StagedChunks {
         removeIf(group -> group.sequence <= sequence);
     }
 
-    /** Returns the log index of the oldest stored chunk, or {@code Long.MAX_VALUE} if there is none. The Raft log must keep the entries from that index on. */
+    /**
+     * Returns the log index of the oldest stored chunk, or {@code Long.MAX_VALUE} if there is none. The Raft log must
+     * keep the entries from that index on.
+     */
     synchronized long firstIndex() {
         return groups.values().stream()
                 .mapToLong(group -> group.firstIndex)

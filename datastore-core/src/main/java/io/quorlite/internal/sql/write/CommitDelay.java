@@ -9,7 +9,9 @@ import java.util.function.LongSupplier;
  *
  * <p>A database replicates one group at a time. A fixed set of busy clients, such as a saturated connection pool, would
  * split into several groups that take turns, and each transaction would wait for all of them. With the delay, these
- * clients share one group. The delay ends when as many transactions have finished as were in the previous group or queued behind it, or when no writer has called for as long as that group took to replicate. A lone writer is never delayed.
+ * clients share one group. The delay ends when as many transactions have finished as were in the previous group or
+ * queued behind it, or when no writer has called for as long as that group took to replicate. A lone writer is never
+ * delayed.
  *
  * <p>If transactions arrive independently of earlier commits, a delay only adds latency. The expected writers then fail
  * to arrive, or more writers queue during replication. Both count as a <i>miss</i>, and repeated misses suspend the

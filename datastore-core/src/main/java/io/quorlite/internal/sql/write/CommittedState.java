@@ -2,7 +2,10 @@ package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 
-/** The state of a database file after the last commit group that it has applied. Changed by the holder of the write lock, and readable from any thread. */
+/**
+ * The state of a database file after the last commit group that it has applied. Changed by the holder of the write
+ * lock, and readable from any thread.
+ */
 final class CommittedState {
     private volatile CommitGroupPosition position;
     private volatile boolean pageFormat;

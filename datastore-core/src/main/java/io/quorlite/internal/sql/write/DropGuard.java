@@ -22,14 +22,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a transaction from losing rows to the {@code ON DELETE} actions that {@code DROP TABLE} runs. Migrations that were
- * written for plain SQLite, where foreign keys are off, rebuild a table by dropping it, and do not expect those actions.
+ * Keeps a transaction from losing rows to the {@code ON DELETE} actions that {@code DROP TABLE} runs. Migrations that
+ * were written for plain SQLite, where foreign keys are off, rebuild a table by dropping it, and do not expect those
+ * actions.
  *
  * <p>After such a drop, the transaction can neither write nor commit until it has dropped the affected tables too. A
  * rebuild therefore fails, but a teardown of the schema works in any order.
  *
- * <p>A rebuild may also rename the table first, as Liquibase does. SQLite then makes the foreign keys of other tables follow the rename, and the drop leaves them without a
- * parent. The commit fails in that case even if no rows are affected. Not thread-safe.
+ * <p>A rebuild may also rename the table first, as Liquibase does. SQLite then makes the foreign keys of other tables
+ * follow the rename, and the drop leaves them without a parent. The commit fails in that case even if no rows are
+ * affected. Not thread-safe.
  */
 final class DropGuard {
     private static final String ADVICE =

@@ -17,8 +17,9 @@ import org.sqlite.SQLiteErrorCode;
 /**
  * Handles one transaction's assignments of the {@link DatabaseForeignKeys} setting. Not thread-safe.
  *
- * <p>SQLite cannot change the enforcement inside a transaction. If the client turns the setting off before its first write, the SQLite transaction is therefore restarted. A
- * transaction that turns the setting on can commit only if all foreign keys hold.
+ * <p>SQLite cannot change the enforcement inside a transaction. If the client turns the setting off before its first
+ * write, the SQLite transaction is therefore restarted. A transaction that turns the setting on can commit only if all
+ * foreign keys hold.
  */
 final class ForeignKeySwitch {
     private static final String MISSING_PARENT = """

@@ -27,7 +27,10 @@ import org.sqlite.SQLiteException;
  * of the write lock.
  */
 final class GroupBuilder {
-    /** The number of times that a group of all pages stores the database again: in the Raft log, as staged chunks and in the WAL. */
+    /**
+     * The number of times that a group of all pages stores the database again: in the Raft log, as staged chunks and in
+     * the WAL.
+     */
     private static final int CONVERSION_COPIES = 3;
 
     private final Path file;
@@ -121,7 +124,10 @@ final class GroupBuilder {
         return capture;
     }
 
-    /** Returns the position on which all members can apply the database's first page-replicated group, or null if that group must carry all pages. */
+    /**
+     * Returns the position on which all members can apply the database's first page-replicated group, or null if that
+     * group must carry all pages.
+     */
     private @Nullable CommitGroupPosition conversionBase() throws IOException, SQLException {
         if (!committed.isRestoredWithoutChecksum()) {
             if (committed.position().sequence() > 0) {

@@ -73,7 +73,10 @@ final class GroupProposals {
         return sealed != null && lastEntryProposed;
     }
 
-    /** Returns for how long the sealed group's replication has made no progress, in nanoseconds; 0 if no group is sealed. */
+    /**
+     * Returns for how long the sealed group's replication has made no progress, in nanoseconds; 0 if no group is
+     * sealed.
+     */
     long stalledNanos() {
         if (sealed == null) {
             return 0;

@@ -30,11 +30,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A client's transaction as it runs on the leader's write connection, inside a savepoint of its commit group's SQLite transaction. Not thread-safe. */
+/**
+ * A client's transaction as it runs on the leader's write connection, inside a savepoint of its commit group's SQLite
+ * transaction. Not thread-safe.
+ */
 public final class LeaderTransaction implements StatementExecutor {
     /**
-     * An internal SAVEPOINT statement, run only for its side effect: virtual tables such as FTS5 write their buffered rows at each savepoint. It needs no RELEASE, because
-     * releasing the enclosing savepoint of the client's transaction releases it too.
+     * An internal SAVEPOINT statement, run only for its side effect: virtual tables such as FTS5 write their buffered
+     * rows at each savepoint. It needs no RELEASE, because releasing the enclosing savepoint of the client's
+     * transaction releases it too.
      */
     private static final StatementTraits FLUSH =
             StatementTraits.of(Role.SAVEPOINT, "SAVEPOINT " + ReservedNames.PREFIX + "_flush");
@@ -48,7 +52,10 @@ public final class LeaderTransaction implements StatementExecutor {
          * compared with those that the client received.
          */
         VALIDATION,
-        /** SQLite rolled back the commit group, and the transaction's effects are restored. These statements cannot be cancelled. */
+        /**
+         * SQLite rolled back the commit group, and the transaction's effects are restored. These statements cannot be
+         * cancelled.
+         */
         RESTORATION
     }
 
@@ -135,7 +142,9 @@ public final class LeaderTransaction implements StatementExecutor {
         return changed;
     }
 
-    /** Returns whether the transaction may have changed the schema, so that a rollback invalidates cached statements. */
+    /**
+     * Returns whether the transaction may have changed the schema, so that a rollback invalidates cached statements.
+     */
     boolean hasChangedSchema() {
         return changedSchema;
     }
@@ -162,7 +171,8 @@ public final class LeaderTransaction implements StatementExecutor {
     /**
      * Runs a statement.
      *
-     * @throws SqlFailure if the statement fails; the transaction continues without it unless {@link #isRolledBack} is true
+     * @throws SqlFailure if the statement fails; the transaction continues without it unless {@link #isRolledBack} is
+     *     true
      */
     @Override
     public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
@@ -224,8 +234,9 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     /**
-     * Removes the effects of a statement that ended in an unknown state, by replaying the commit group without it. If this transaction cannot be replayed, it is rolled back,
-     * as SQLite would do. Returns the failure to report to the client.
+     * Removes the effects of a statement that ended in an unknown state, by replaying the commit group without it. If
+     * this transaction cannot be replayed, it is rolled back, as SQLite would do. Returns the failure to report to the
+     * client.
      */
     private SqlFailure undoStatement(SqlFailure failure) {
         if (mode == Mode.RESTORATION) {
@@ -240,8 +251,9 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     /**
-     * Completes the transaction's writes. Makes virtual tables write their buffered rows, because an error during a later transaction or the group's commit would affect other
-     * clients too. Checks the schema if the client has edited it directly.
+     * Completes the transaction's writes. Makes virtual tables write their buffered rows, because an error during a
+     * later transaction or the group's commit would affect other clients too. Checks the schema if the client has
+     * edited it directly.
      *
      * @throws SqlFailure if writing the buffered rows or the schema check fails, or if the {@link DropGuard} or
      *     {@link ForeignKeySwitch} rejects the commit; the caller must roll this transaction back
@@ -298,7 +310,10 @@ public final class LeaderTransaction implements StatementExecutor {
         }
     }
 
-    /** Replaces the whole database with {@code image}, which the commit group then owns. The transaction must be empty, and must be committed next. */
+    /**
+     * Replaces the whole database with {@code image}, which the commit group then owns. The transaction must be empty,
+     * and must be committed next.
+     */
     void replaceDatabase(FileImage image) {
         group.replaceDatabase(image);
         changed = true;

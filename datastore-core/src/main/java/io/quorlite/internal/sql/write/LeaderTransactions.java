@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs clients' transactions on the leader, from their first write on. Thread-safe, but each {@link ScheduledTransaction} must be used
- * by one thread at a time.
+ * Runs clients' transactions on the leader, from their first write on. Thread-safe, but each
+ * {@link ScheduledTransaction} must be used by one thread at a time.
  */
 public final class LeaderTransactions {
     private static final Set<String> FREEING = Set.of("DELETE", "DROP", "VACUUM", "PRAGMA");
@@ -271,7 +271,10 @@ public final class LeaderTransactions {
         return bytes;
     }
 
-    /** Returns whether a {@code VACUUM} can rebuild the file. Otherwise, as inside a transaction or on a nearly full disk, it only releases free pages. */
+    /**
+     * Returns whether a {@code VACUUM} can rebuild the file. Otherwise, as inside a transaction or on a nearly full
+     * disk, it only releases free pages.
+     */
     private boolean mayRebuildFile(ScheduledTransaction scheduled) {
         return scheduled.isInLastCall()
                 && scheduled.transcript.bytes() == 0
@@ -294,12 +297,18 @@ public final class LeaderTransactions {
         scheduled.transcript.forgoReplay();
     }
 
-    /** Returns the path at which to stage the upload with the given unique number. A leftover file there is deleted at the next start. */
+    /**
+     * Returns the path at which to stage the upload with the given unique number. A leftover file there is deleted at
+     * the next start.
+     */
     public Path uploadFile(long number) {
         return replica.uploadFile(number);
     }
 
-    /** Throws if {@link #importFile} would currently reject any file of {@code bytes} bytes. Does not wait for the write lock. */
+    /**
+     * Throws if {@link #importFile} would currently reject any file of {@code bytes} bytes. Does not wait for the write
+     * lock.
+     */
     public void requireImportPossible(long bytes) throws SqlFailure {
         requireWriteAllowed(true, true);
         replica.requireImportPossible(bytes);
@@ -313,7 +322,8 @@ public final class LeaderTransactions {
     /**
      * Replaces the database with a copy of a database file, and waits until the change is committed.
      *
-     * @param file a verified database with the same page size and text encoding. The caller may delete it after this method returns
+     * @param file a verified database with the same page size and text encoding. The caller may delete it after this
+     *     method returns
      * @param overwrite whether to accept a database that is not empty
      */
     public void importFile(ScheduledTransaction scheduled, Path file, boolean overwrite) throws SqlFailure {
@@ -335,7 +345,8 @@ public final class LeaderTransactions {
     }
 
     /**
-     * Replicates a transaction without statements, which converts a database of an earlier format, and waits until it is committed.
+     * Replicates a transaction without statements, which converts a database of an earlier format, and waits until it
+     * is committed.
      *
      * @param seed a random number that identifies the commit group
      */
@@ -383,7 +394,10 @@ public final class LeaderTransactions {
         return SqlTokens.first(sql, 1).stream().anyMatch(verb -> FREEING.contains(verb.toUpperCase(Locale.ROOT)));
     }
 
-    /** Ends a transaction. {@code result} belongs to the statement that ends it, and is null if that has no single result. */
+    /**
+     * Ends a transaction. {@code result} belongs to the statement that ends it, and is null if that has no single
+     * result.
+     */
     private void end(
             ScheduledTransaction scheduled, LeaderTransaction transaction, boolean keep, @Nullable SqlResult result)
             throws SQLException, SqlFailure {

@@ -16,13 +16,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit group that the leader is building: client transactions that will be replicated together. It holds the finished transactions and at most one running transaction,
- * all within one SQLite transaction. Not thread-safe.
+ * The commit group that the leader is building: client transactions that will be replicated together. It holds the
+ * finished transactions and at most one running transaction, all within one SQLite transaction. Not thread-safe.
  */
 public final class OpenCommitGroup {
     static final int TRANSACTIONS_MAX = 256;
 
-    /** The size of the statements and parameters at which a group admits no more transactions. A larger transaction gets a group of its own. */
+    /**
+     * The size of the statements and parameters at which a group admits no more transactions. A larger transaction gets
+     * a group of its own.
+     */
     public static final long BYTES_MAX = 1 << 20;
 
     /**
@@ -33,8 +36,9 @@ public final class OpenCommitGroup {
     static final int EMPTY_TRANSACTIONS_MAX = 32;
 
     /**
-     * The total statement execution time after which a group admits no more transactions. This limits the work to redo: interrupting a statement rolls back the shared SQLite
-     * transaction, and all of the group's transactions must then be replayed.
+     * The total statement execution time after which a group admits no more transactions. This limits the work to redo:
+     * interrupting a statement rolls back the shared SQLite transaction, and all of the group's transactions must then
+     * be replayed.
      */
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -118,7 +122,10 @@ public final class OpenCommitGroup {
         return finished.size();
     }
 
-    /** Returns whether this group is limited to one transaction, for example because constraints are deferred to the commit. */
+    /**
+     * Returns whether this group is limited to one transaction, for example because constraints are deferred to the
+     * commit.
+     */
     boolean isExclusive() {
         return exclusive;
     }
@@ -180,7 +187,9 @@ public final class OpenCommitGroup {
                 : finished.get(finished.size() - 1).recorded().hash();
     }
 
-    /** Makes this group replace the whole database with {@code image}, which it then owns. The group must be exclusive. */
+    /**
+     * Makes this group replace the whole database with {@code image}, which it then owns. The group must be exclusive.
+     */
     void replaceDatabase(FileImage image) {
         replacement = image;
     }
@@ -252,8 +261,8 @@ public final class OpenCommitGroup {
     }
 
     /**
-     * Restores the group's SQLite transaction by rolling it back and replaying the client transactions, including their reads. Needed after a failed or interrupted statement,
-     * for which SQLite may have rolled back everything.
+     * Restores the group's SQLite transaction by rolling it back and replaying the client transactions, including their
+     * reads. Needed after a failed or interrupted statement, for which SQLite may have rolled back everything.
      */
     void rebuild() {
         if (writer.isDiscarding()) {
@@ -291,7 +300,10 @@ public final class OpenCommitGroup {
         }
     }
 
-    /** Thrown if the leader cannot replay the open commit group with the same results. The group has not been proposed yet, so it is safe to discard. */
+    /**
+     * Thrown if the leader cannot replay the open commit group with the same results. The group has not been proposed
+     * yet, so it is safe to discard.
+     */
     static final class ReplayException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -307,7 +319,10 @@ public final class OpenCommitGroup {
         }
     }
 
-    /** Returns the command that replicates the finished transactions of a group in the format {@link GroupFormat#STATEMENTS}. */
+    /**
+     * Returns the command that replicates the finished transactions of a group in the format
+     * {@link GroupFormat#STATEMENTS}.
+     */
     CommitGroup toStatements() {
         return new CommitGroup(
                 database,

@@ -14,7 +14,10 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Objects;
 
-/** The applier of committed page groups to a database file, on the leader and on followers. Used by the holder of the write lock. */
+/**
+ * The applier of committed page groups to a database file, on the leader and on followers. Used by the holder of the
+ * write lock.
+ */
 final class PageApplier {
     private final PageStore pages;
     private final CommittedState committed;
@@ -66,7 +69,10 @@ final class PageApplier {
         update.commit(reached, () -> committed.pagesApplied(reached));
     }
 
-    /** The guard that postpones a group if the database closes, or if the WAL grows on a full disk. Overwriting the leader's hidden commit takes no space. */
+    /**
+     * The guard that postpones a group if the database closes, or if the WAL grows on a full disk. Overwriting the
+     * leader's hidden commit takes no space.
+     */
     private final class WalGuard implements PageUpdate.Guard {
         private long walBytes = Long.MAX_VALUE;
 

@@ -23,7 +23,10 @@ final class ResponseGate {
         this.scheduler = scheduler;
     }
 
-    /** Returns whether a statement's result informs the client about the data, and not only about the client's own write. */
+    /**
+     * Returns whether a statement's result informs the client about the data, and not only about the client's own
+     * write.
+     */
     static boolean revealsData(StatementTraits traits, SqlResult result) {
         return result.rows() != null || traits.countsChanges() && result.changes() == 0;
     }
@@ -73,8 +76,8 @@ final class ResponseGate {
     }
 
     /**
-     * Checks that a transaction has not read stale data on a deposed leader. Waits for a read index, unless a quorum has
-     * already confirmed the leadership since the transaction began. Rolls the transaction back if the check fails.
+     * Checks that a transaction has not read stale data on a deposed leader. Waits for a read index, unless a quorum
+     * has already confirmed the leadership since the transaction began. Rolls the transaction back if the check fails.
      *
      * @throws SqlFailure a conflict, if another leader has changed the database
      */
@@ -96,7 +99,8 @@ final class ResponseGate {
 
     /**
      * Waits until an ended transaction is committed, or until everything that it has read is known to be committed and
-     * current. If the transaction changed nothing, an unknown outcome is reported as a conflict, because a retry is safe.
+     * current. If the transaction changed nothing, an unknown outcome is reported as a conflict, because a retry is
+     * safe.
      */
     void awaitEnd(ScheduledTransaction scheduled) throws SqlFailure {
         try {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * An open transaction is either in the open commit group, or outside it. After {@link #leaveGroup}, the transaction's
- * next call replays its statements. Guarded by the lock of {@link WriteScheduler}, except for the state that
- * belongs to the user of the write connection.
+ * next call replays its statements. Guarded by the lock of {@link WriteScheduler}, except for the state that belongs to
+ * the user of the write connection.
  */
 public final class ScheduledTransaction {
     /** The value of a commit group's sequence number that means "unknown". */
@@ -29,8 +29,8 @@ public final class ScheduledTransaction {
      *
      * @param connection the session's claim to a write connection of its own
      * @param barrier confirms that this member was still the leader when the transaction read
-     * @param readSequence the last commit group in the snapshot of the transaction's earlier reads, or {@link
-     *     #NO_SEQUENCE}. If no group has followed, the reads need no validation
+     * @param readSequence the last commit group in the snapshot of the transaction's earlier reads, or
+     *     {@link #NO_SEQUENCE}. If no group has followed, the reads need no validation
      * @param immediate whether the transaction began with {@code BEGIN IMMEDIATE}
      */
     public record Settings(
@@ -133,12 +133,17 @@ public final class ScheduledTransaction {
         return settings.foreignKeysOff || settings.connection.isOpen();
     }
 
-    /** Returns the transaction's state on the write connection, or null if the transaction is outside the commit group. */
+    /**
+     * Returns the transaction's state on the write connection, or null if the transaction is outside the commit group.
+     */
     @Nullable LeaderTransaction execution() {
         return execution;
     }
 
-    /** Returns whether the transaction has so far only read, from a snapshot that ends with the commit group {@code sequence}. */
+    /**
+     * Returns whether the transaction has so far only read, from a snapshot that ends with the commit group
+     * {@code sequence}.
+     */
     boolean hasOnlyRead(long sequence) {
         return !hasRun && settings.readSequence == sequence;
     }

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
-/** A commit group that admits no more transactions, and the log entries that replicate it. Used by the holder of the write lock. */
+/**
+ * A commit group that admits no more transactions, and the log entries that replicate it. Used by the holder of the
+ * write lock.
+ */
 final class SealedGroup {
     /** Commits a group in SQLite, hidden from readers, and returns its changes. */
     interface Capturer {
@@ -58,7 +61,9 @@ final class SealedGroup {
         return group;
     }
 
-    /** Returns the next log entry. Call it again only after that entry is committed, and only if it was not the last. */
+    /**
+     * Returns the next log entry. Call it again only after that entry is committed, and only if it was not the last.
+     */
     SqlEntry nextEntry() throws IOException, SQLException {
         SqlEntry entry = group.format() == GroupFormat.STATEMENTS ? group.toStatements() : nextChunk();
         latest = entry;
@@ -110,7 +115,10 @@ final class SealedGroup {
         return capture != null;
     }
 
-    /** Returns whether a committed entry is the one that {@link #nextEntry} returned last. May be called from any thread. */
+    /**
+     * Returns whether a committed entry is the one that {@link #nextEntry} returned last. May be called from any
+     * thread.
+     */
     boolean awaits(SqlEntry entry) {
         SqlEntry own = latest;
         if (own instanceof PageChunk chunk && entry instanceof PageChunk other) {

@@ -15,7 +15,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.sqlite.SQLiteConnection;
 
-/** The internal schema of an SQL database, which is empty. A new file is <i>blank</i>: it has one page, no log position, and the schema version 0. */
+/**
+ * The internal schema of an SQL database, which is empty. A new file is <i>blank</i>: it has one page, no log position,
+ * and the schema version 0.
+ */
 public record SqlTables(SqlExtensions extensions) implements Tables<SqlReader> {
     /** Returns whether the database has never had a schema. A database whose tables were all dropped is not new. */
     @Override

@@ -11,8 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes one transaction's changes of the query planner's statistics. An SQLite connection loads the statistics with the schema, and {@code ANALYZE} reloads them only on its
- * own connection. Raising the schema version makes every connection of every member reload them, and makes the write connection forget them after a rollback. Not thread-safe.
+ * Publishes one transaction's changes of the query planner's statistics. An SQLite connection loads the statistics with
+ * the schema, and {@code ANALYZE} reloads them only on its own connection. Raising the schema version makes every
+ * connection of every member reload them, and makes the write connection forget them after a rollback. Not thread-safe.
  */
 final class StatisticsChange {
     private static final String TABLES =
@@ -30,7 +31,10 @@ final class StatisticsChange {
         this.hashBefore = hash();
     }
 
-    /** Raises the schema version if the statistics have changed, and returns whether they have. Most calls of {@code PRAGMA optimize} change nothing. */
+    /**
+     * Raises the schema version if the statistics have changed, and returns whether they have. Most calls of
+     * {@code PRAGMA optimize} change nothing.
+     */
     boolean publish() throws SQLException {
         boolean changed = hash() != hashBefore;
         if (changed) {

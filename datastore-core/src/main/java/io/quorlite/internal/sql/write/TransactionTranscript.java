@@ -131,14 +131,18 @@ public final class TransactionTranscript {
         return replayable;
     }
 
-    /** Discards the recorded statements, and records no more. Used if a replay could have other effects than the first run. */
+    /**
+     * Discards the recorded statements, and records no more. Used if a replay could have other effects than the first
+     * run.
+     */
     void forgoReplay() {
         replayable = false;
         statements.clear();
     }
 
     /**
-     * Executes a statement, and records it with its result or SQL error. Other failures, such as a cancellation or an exceeded limit, are not recorded: they change nothing and would not recur in a replay.
+     * Executes a statement, and records it with its result or SQL error. Other failures, such as a cancellation or an
+     * exceeded limit, are not recorded: they change nothing and would not recur in a replay.
      */
     public SqlResult executeAndRecord(
             StatementExecutor executor, String sql, List<SqlValue> parameters, long timeMillis) throws SqlFailure {

@@ -44,16 +44,23 @@ import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * The write side of an SQL database on this member. It owns the file, its connections and its checkpoints. {@link GroupBuilder} builds the leader's commit groups, and
- * {@link PageApplier} or {@link LegacyFormat} applies the groups that the Raft log has committed. Not thread-safe: only the holder of the write lock may use it.
+ * The write side of an SQL database on this member. It owns the file, its connections and its checkpoints.
+ * {@link GroupBuilder} builds the leader's commit groups, and {@link PageApplier} or {@link LegacyFormat} applies the
+ * groups that the Raft log has committed. Not thread-safe: only the holder of the write lock may use it.
  */
 public final class WritableReplica implements AutoCloseable {
     private static final AtomicLong TEMPORARY_FILES = new AtomicLong();
 
-    /** Small page caches: there may be a thousand databases with several readers each, and the operating system caches the pages too. */
+    /**
+     * Small page caches: there may be a thousand databases with several readers each, and the operating system caches
+     * the pages too.
+     */
     private static final SqliteDatabase.Caches CACHES = new SqliteDatabase.Caches(4 << 10, 1 << 10);
 
-    /** The number of times that a rebuilt database can be on the disk besides the original: as a file, in the Raft log, as staged chunks and in the WAL. */
+    /**
+     * The number of times that a rebuilt database can be on the disk besides the original: as a file, in the Raft log,
+     * as staged chunks and in the WAL.
+     */
     private static final int REBUILD_COPIES = 4;
 
     private final Path file;
@@ -185,7 +192,8 @@ public final class WritableReplica implements AutoCloseable {
      * Registers the listeners for the sizes of the files.
      *
      * @param size called with the total bytes of all pages: now, and after each commit before clients are notified
-     * @param onWalTooLarge called after a checkpoint if readers have kept the WAL above {@link WalCheckpoints#WAL_BYTES_LIMIT}
+     * @param onWalTooLarge called after a checkpoint if readers have kept the WAL above
+     *     {@link WalCheckpoints#WAL_BYTES_LIMIT}
      */
     public void setListeners(LongConsumer size, Runnable onWalTooLarge) {
         sizeListener = size;
@@ -193,12 +201,18 @@ public final class WritableReplica implements AutoCloseable {
         size.accept(committed.bytes());
     }
 
-    /** Returns the last commit group that this database has applied. A group that this member is still building or has only proposed is not included. */
+    /**
+     * Returns the last commit group that this database has applied. A group that this member is still building or has
+     * only proposed is not included.
+     */
     public CommitGroupPosition position() {
         return committed.position();
     }
 
-    /** Returns the write connection of the open commit group, or the shared one if no group is open. May be called from any thread. */
+    /**
+     * Returns the write connection of the open commit group, or the shared one if no group is open. May be called from
+     * any thread.
+     */
     public SqlWriter writer() {
         return connections.active();
     }
@@ -250,7 +264,10 @@ public final class WritableReplica implements AutoCloseable {
         return DatabaseFiles.sibling(file, ".import-" + Long.toHexString(number) + ".copy");
     }
 
-    /** Throws unless a file of {@code bytes} bytes can be replicated in place of this database. May be called from any thread. */
+    /**
+     * Throws unless a file of {@code bytes} bytes can be replicated in place of this database. May be called from any
+     * thread.
+     */
     void requireImportPossible(long bytes) throws SqlFailure {
         if (!settings.replicatesPages().getAsBoolean()) {
             throw StatementRecorder.unsupported("importing pages");
@@ -316,7 +333,8 @@ public final class WritableReplica implements AutoCloseable {
     }
 
     /**
-     * Applies the next commit group, whose last log entry is committed. Rolls back any other group that this member has open.
+     * Applies the next commit group, whose last log entry is committed. Rolls back any other group that this member has
+     * open.
      *
      * @param earlierChunks the pages of the group's earlier log entries
      * @return the error with which SQLite rejected the commit of this member's own group; null if there is none
@@ -379,7 +397,9 @@ public final class WritableReplica implements AutoCloseable {
         return checkpoints.isOverdue(settings.space().freeBytes());
     }
 
-    /** Returns the size of the WAL if the last checkpoint could not empty it, or else 0. May be called from any thread. */
+    /**
+     * Returns the size of the WAL if the last checkpoint could not empty it, or else 0. May be called from any thread.
+     */
     public long retainedWalBytes() {
         return checkpoints.retainedBytes();
     }
@@ -404,7 +424,10 @@ public final class WritableReplica implements AutoCloseable {
         }
     }
 
-    /** Sets whether a reader cannot be aborted. Waiting for it in checkpoints would only stall other clients. May be called from any thread. */
+    /**
+     * Sets whether a reader cannot be aborted. Waiting for it in checkpoints would only stall other clients. May be
+     * called from any thread.
+     */
     public void setHungReader(boolean hangs) {
         hasHungReader = hangs;
     }
@@ -415,7 +438,8 @@ public final class WritableReplica implements AutoCloseable {
     }
 
     /**
-     * Returns the tables that the newest commit group has changed, or none if they are unknown. Called on the thread that applies the log, without the write lock.
+     * Returns the tables that the newest commit group has changed, or none if they are unknown. Called on the thread
+     * that applies the log, without the write lock.
      *
      * @param only the group's only chunk, which has not changed the schema
      */
@@ -444,7 +468,10 @@ public final class WritableReplica implements AutoCloseable {
         return pages.scrub(pass, bytesMax);
     }
 
-    /** Writes a copy of the committed database to {@code target}, which must not exist. The copy is byte-exact unless the database is blank. May be called from any thread. */
+    /**
+     * Writes a copy of the committed database to {@code target}, which must not exist. The copy is byte-exact unless
+     * the database is blank. May be called from any thread.
+     */
     public void copyTo(Path target) throws IOException {
         pages.copyTo(target);
         LegacyFormat.completeCopy(target);

@@ -11,7 +11,9 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a client's call on the write connection, under the write lock and on a stack that is large enough. Thread-safe. */
+/**
+ * Runs a client's call on the write connection, under the write lock and on a stack that is large enough. Thread-safe.
+ */
 final class WriteCalls {
     private final WritableReplica replica;
     private final WriteScheduler scheduler;
@@ -107,8 +109,7 @@ final class WriteCalls {
 
     /**
      * Handles an SQLite error outside a client's statement, and returns the failure for the client. Rolls back all
-     * transactions of the open commit group; after an I/O error or corruption, reports
-     * the replica as failed instead.
+     * transactions of the open commit group; after an I/O error or corruption, reports the replica as failed instead.
      */
     private SqlFailure abort(ScheduledTransaction scheduled, SQLException cause) {
         SqliteError error = SqliteError.of(cause);
@@ -129,8 +130,8 @@ final class WriteCalls {
     }
 
     /**
-     * Begins the transaction in the open commit group, starting a group if necessary, and
-     * replays its earlier statements.
+     * Begins the transaction in the open commit group, starting a group if necessary, and replays its earlier
+     * statements.
      */
     private LeaderTransaction beginInGroup(ScheduledTransaction scheduled) throws SqlFailure, SQLException {
         OpenCommitGroup group = replica.openGroup();

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write connections of one database: the one that sessions share, and the {@link DedicatedConnection}s. Used by the holder of the write lock, except for {@link #active}
- * and {@link #release}.
+ * The write connections of one database: the one that sessions share, and the {@link DedicatedConnection}s. Used by the
+ * holder of the write lock, except for {@link #active} and {@link #release}.
  */
 final class WriteConnections {
     static final int DEDICATED_MAX = 64;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *       replayed first in the next group. That replay sees the same data, so it gives the same results.
  *   <li>It is <i>preempted</i> if its client is idle for seconds while other transactions wait. It loses the lock, so
  *       its replay can end in a conflict.
- *   <li>It <i>lends</i> the lock to another transaction of its client's thread, which would otherwise wait for itself. That transaction
- *       runs at once and returns the lock, so only its changes can cause a conflict.
+ *   <li>It <i>lends</i> the lock to another transaction of its client's thread, which would otherwise wait for itself.
+ *       That transaction runs at once and returns the lock, so only its changes can cause a conflict.
  * </ul>
  */
 final class WriteQueue {
@@ -135,7 +135,10 @@ final class WriteQueue {
         return groupWaiting && nanoClock.getAsLong() - groupDueNanos >= 0;
     }
 
-    /** Returns the time after which {@link #next} must be called again while finished transactions wait in the open group. */
+    /**
+     * Returns the time after which {@link #next} must be called again while finished transactions wait in the open
+     * group.
+     */
     long groupPollNanos() {
         long delayNanos = delay.remainingNanos();
         return delayNanos > 0 ? Math.min(delayNanos, GROUP_IDLE_NANOS) : GROUP_IDLE_NANOS;

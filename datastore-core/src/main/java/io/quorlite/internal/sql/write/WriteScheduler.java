@@ -15,12 +15,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write lock of an SQL database. It makes threads wait, and runs the effects of {@link WriteState}. On
- * every member, applying a log entry takes priority over clients.
+ * The write lock of an SQL database. It makes threads wait, and runs the effects of {@link WriteState}. On every
+ * member, applying a log entry takes priority over clients.
  *
  * <p>Thread-safe. Each change of state runs as a whole under one internal lock, and only schedules work that may block.
- * The same thread then runs that work as an {@link Effect}, without the lock. Clients' own threads run their statements,
- * and the waiting threads check the time limits, so there is no timer thread.
+ * The same thread then runs that work as an {@link Effect}, without the lock. Clients' own threads run their
+ * statements, and the waiting threads check the time limits, so there is no timer thread.
  */
 public final class WriteScheduler {
     /**
@@ -148,7 +148,8 @@ public final class WriteScheduler {
      * Ends the caller's use of the write connection. An open transaction keeps the write lock.
      *
      * @param failure the failure of the call, or null
-     * @return the failure to report, or null if there is none. The kind {@code NEW_GROUP} means that the call must run again
+     * @return the failure to report, or null if there is none. The kind {@code NEW_GROUP} means that the call must run
+     *     again
      */
     @Nullable SqlFailure leave(ScheduledTransaction scheduled, @Nullable SqlFailure failure) {
         SqlFailure reported;
@@ -164,12 +165,17 @@ public final class WriteScheduler {
         return reported;
     }
 
-    /** Discards the open commit group after an error that leaves its state unknown. Call it instead of {@link #leave}. */
+    /**
+     * Discards the open commit group after an error that leaves its state unknown. Call it instead of {@link #leave}.
+     */
     void discardGroup(ScheduledTransaction scheduled, SqlFailure reason) {
         update(() -> state.discardGroup(scheduled, reason));
     }
 
-    /** Permanently rejects writes after an error of a client's call, and returns the failure for that client. Call it instead of {@link #leave}. */
+    /**
+     * Permanently rejects writes after an error of a client's call, and returns the failure for that client. Call it
+     * instead of {@link #leave}.
+     */
     SqlFailure fail(Throwable cause) {
         update(() -> state.releaseBrokenConnection(cause));
         return WriteState.brokenFailure();
@@ -196,14 +202,18 @@ public final class WriteScheduler {
     }
 
     /**
-     * Ends a transaction that its client rolls back, if the transaction is outside the commit group. Does nothing if the
-     * transaction has read changes that then failed to commit, because only a replay can show whether that mattered.
+     * Ends a transaction that its client rolls back, if the transaction is outside the commit group. Does nothing if
+     * the transaction has read changes that then failed to commit, because only a replay can show whether that
+     * mattered.
      */
     void endOutsideGroup(ScheduledTransaction scheduled) {
         update(() -> state.endOutsideGroup(scheduled));
     }
 
-    /** Records that a read barrier has passed. Returns false if another leader has written since the transaction's latest call. */
+    /**
+     * Records that a read barrier has passed. Returns false if another leader has written since the transaction's
+     * latest call.
+     */
     boolean confirm(ScheduledTransaction scheduled) {
         return locked(() -> state.confirm(scheduled));
     }
@@ -230,7 +240,9 @@ public final class WriteScheduler {
         }
     }
 
-    /** Waits for a signal or for the next time limit. Returns false if the outcome is known, or the wait has timed out. */
+    /**
+     * Waits for a signal or for the next time limit. Returns false if the outcome is known, or the wait has timed out.
+     */
     private boolean awaitOnce(ScheduledTransaction scheduled, long sinceNanos) throws InterruptedException {
         Effect effect;
         lock.lock();
@@ -251,7 +263,10 @@ public final class WriteScheduler {
         return true;
     }
 
-    /** Reports that a chunk other than the last of its commit group is committed. If the group is this member's, proposes its next chunk. */
+    /**
+     * Reports that a chunk other than the last of its commit group is committed. If the group is this member's,
+     * proposes its next chunk.
+     */
     public void chunkCommitted(PageChunk chunk) {
         update(() -> state.chunkCommitted(chunk));
     }
@@ -261,12 +276,18 @@ public final class WriteScheduler {
         update(() -> state.lead(newTerm));
     }
 
-    /** Stops accepting writes after leadership is lost. Transactions that are already proposed still wait for their outcome. */
+    /**
+     * Stops accepting writes after leadership is lost. Transactions that are already proposed still wait for their
+     * outcome.
+     */
     public void close() {
         update(() -> state.stop(SqlFailure.leaderChanged()));
     }
 
-    /** Stops accepting writes because the database is closing. Transactions that are already proposed get an unknown outcome. */
+    /**
+     * Stops accepting writes because the database is closing. Transactions that are already proposed get an unknown
+     * outcome.
+     */
     public void retire() {
         update(state::retire);
     }

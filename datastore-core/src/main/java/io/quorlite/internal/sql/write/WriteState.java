@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The state of a database's write lock, and its transitions. A transition never rolls back or proposes; it schedules that
- * work, which {@link #nextEffect} returns. Guarded by the lock of {@link WriteScheduler}.
+ * The state of a database's write lock, and its transitions. A transition never rolls back or proposes; it schedules
+ * that work, which {@link #nextEffect} returns. Guarded by the lock of {@link WriteScheduler}.
  */
 final class WriteState {
     private static final Logger LOG = Loggers.getLogger(WriteState.class);
 
-    /** How long a transaction waits for the write lock while the replication of the previous group makes no progress. */
+    /**
+     * How long a transaction waits for the write lock while the replication of the previous group makes no progress.
+     */
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final WritableReplica replica;
@@ -264,7 +266,9 @@ final class WriteState {
         return true;
     }
 
-    /** Returns for how long a transaction that ended at {@code sinceNanos} has waited for its outcome without progress. */
+    /**
+     * Returns for how long a transaction that ended at {@code sinceNanos} has waited for its outcome without progress.
+     */
     long stalledNanos(long sinceNanos) {
         long waitedNanos = nanoClock.getAsLong() - sinceNanos;
         return proposals.isPending() ? Math.min(waitedNanos, proposals.stalledNanos()) : waitedNanos;
@@ -311,7 +315,10 @@ final class WriteState {
         proposals.scheduleAbandonment();
     }
 
-    /** Rejects writes, and rolls back all that is not proposed yet. Waits until the running statement has been interrupted. */
+    /**
+     * Rejects writes, and rolls back all that is not proposed yet. Waits until the running statement has been
+     * interrupted.
+     */
     void stop(SqlFailure reason) {
         reject(reason);
         if (!proposals.mayCommit()) {
@@ -409,7 +416,10 @@ final class WriteState {
         }
     }
 
-    /** Takes the write connection for a checkpoint, unless it is in use or has an open commit group. Returns whether it was taken. */
+    /**
+     * Takes the write connection for a checkpoint, unless it is in use or has an open commit group. Returns whether it
+     * was taken.
+     */
     boolean beginCheckpoint() {
         boolean idle = use.isFree() && replica.openGroup() == null && !broken;
         if (idle) {

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the user of an SQL database's write connection: a client that holds the write lock, or internal work
- * such as applying a log entry. Internal work takes priority and interrupts clients. Guarded by the lock of
+ * Tracks the user of an SQL database's write connection: a client that holds the write lock, or internal work such as
+ * applying a log entry. Internal work takes priority and interrupts clients. Guarded by the lock of
  * {@link WriteScheduler}.
  */
 final class WriterUse {

@@ -141,7 +141,10 @@ public record MemberIdentity(
         return new MemberIdentity(clusterId, clusterToken, memberId, name, initialMembers, advertised, survivorPending);
     }
 
-    /** Returns this identity with new peer addresses, by member ID. All IDs stay, although they were derived from addresses. */
+    /**
+     * Returns this identity with new peer addresses, by member ID. All IDs stay, although they were derived from
+     * addresses.
+     */
     MemberIdentity withAddresses(Map<Long, PeerAddress> addresses) {
         List<Member> moved = initialMembers.stream()
                 .map(member -> new Member(

@@ -17,15 +17,20 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import org.slf4j.Logger;
 
-/** Replaces the corrupt Raft files of a single-node cluster if that loses no write. The vote, the snapshot record and the membership follow from the database, and the applied entries are no longer needed. Stateless. */
+/**
+ * Replaces the corrupt Raft files of a single-node cluster if that loses no write. The vote, the snapshot record and
+ * the membership follow from the database, and the applied entries are no longer needed. Stateless.
+ */
 public final class RaftRepair {
     private static final Logger log = Loggers.getLogger(RaftRepair.class);
 
     private RaftRepair() {}
 
-    /** Repairs a stopped member, and keeps its old files as {@code raft.damaged-N}. Its database must be durable.
+    /**
+     * Repairs a stopped member, and keeps its old files as {@code raft.damaged-N}. Its database must be durable.
      *
-     * @return false, with the Raft files unchanged, if the cluster may have other members or a write would be lost */
+     * @return false, with the Raft files unchanged, if the cluster may have other members or a write would be lost
+     */
     public static boolean run(Path directory, CorruptLogException cause) throws IOException {
         try (DataDirectory data = DataDirectory.openStopped(directory)) {
             MemberIdentity identity = data.identity();

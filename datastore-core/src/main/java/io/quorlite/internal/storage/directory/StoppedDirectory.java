@@ -62,7 +62,10 @@ public final class StoppedDirectory implements AutoCloseable {
         return createSurvivor(directory, generated, generated.clusterId(), databaseSupplier);
     }
 
-    /** Creates a data directory like {@link #create}, for an existing member that continues alone in the cluster {@code clusterId}. */
+    /**
+     * Creates a data directory like {@link #create}, for an existing member that continues alone in the cluster
+     * {@code clusterId}.
+     */
     public static StoppedDirectory createSurvivor(
             Path directory, MemberIdentity member, long clusterId, DatabaseSupplier databaseSupplier)
             throws IOException {
@@ -207,8 +210,8 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * Replaces the database with the copy saved by {@link #saveRollbackCopy}. The Raft log and vote are kept, and replaying
-     * the log brings the copy up to date. Can be retried after an interruption.
+     * Replaces the database with the copy saved by {@link #saveRollbackCopy}. The Raft log and vote are kept, and
+     * replaying the log brings the copy up to date. Can be retried after an interruption.
      *
      * @return false, with nothing changed, if the log lacks entries that the copy needs
      */

@@ -32,7 +32,10 @@ public enum StorePresence {
         return this == PRESENT || this == UNIDENTIFIED;
     }
 
-    /** Returns whether a directory has entries besides a mount point's own. An unreadable directory is assumed to have some. */
+    /**
+     * Returns whether a directory has entries besides a mount point's own. An unreadable directory is assumed to have
+     * some.
+     */
     static boolean hasFiles(Path directory) {
         String[] names = directory.toFile().list((parent, name) -> !name.equals("lost+found"));
         return names == null ? Files.isDirectory(directory) : names.length > 0;

@@ -159,7 +159,9 @@ public final class DiskSpace {
         return status.freeBytes() < limits.releaseReserveBytes() / 2;
     }
 
-    /** Returns whether the Raft log can still be written after another file has grown by {@code bytes}. Polls the disk. */
+    /**
+     * Returns whether the Raft log can still be written after another file has grown by {@code bytes}. Polls the disk.
+     */
     public boolean leavesSpaceForLog(long bytes) {
         long free;
         try {

@@ -55,7 +55,9 @@ public enum DataFile {
     public enum Scope {
         /** The store's data and identity, which a salvage replaces. */
         STORE,
-        /** A member's file that is written only after its store has opened, and so proves that the directory had data. */
+        /**
+         * A member's file that is written only after its store has opened, and so proves that the directory had data.
+         */
         TRACE,
         /** Any other file that is moved aside with its member. */
         MEMBER,
@@ -75,7 +77,10 @@ public enum DataFile {
         this.scope = scope;
     }
 
-    /** Returns the entry with this name, also for its temporary file of {@link DurableFile}. Returns empty for an operator's own file. */
+    /**
+     * Returns the entry with this name, also for its temporary file of {@link DurableFile}. Returns empty for an
+     * operator's own file.
+     */
     public static Optional<DataFile> named(String name) {
         return Stream.of(name, name.replaceFirst("\\.new$", ""))
                 .flatMap(each -> Stream.of(values())

@@ -63,7 +63,10 @@ public final class DurableFile {
         }
     }
 
-    /** Renames {@code current} to {@code aside}, and {@code replacement} to {@code current}, all in one directory. A crash may leave only the first rename, so the caller's next start must complete the second. */
+    /**
+     * Renames {@code current} to {@code aside}, and {@code replacement} to {@code current}, all in one directory. A
+     * crash may leave only the first rename, so the caller's next start must complete the second.
+     */
     public static void swap(Path current, Path aside, Path replacement) throws IOException {
         Files.move(current, aside, StandardCopyOption.ATOMIC_MOVE);
         try {

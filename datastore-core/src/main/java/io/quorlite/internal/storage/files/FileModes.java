@@ -7,9 +7,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** POSIX permissions, in {@code ls} notation. Windows has none, and its files inherit their directory's access list instead. Stateless. */
+/**
+ * POSIX permissions, in {@code ls} notation. Windows has none, and its files inherit their directory's access list
+ * instead. Stateless.
+ */
 public final class FileModes {
-    /** False on Windows, which also cannot sync a directory, or delete a file that is mapped or open through {@code java.io}. */
+    /**
+     * False on Windows, which also cannot sync a directory, or delete a file that is mapped or open through
+     * {@code java.io}.
+     */
     public static final boolean POSIX = File.separatorChar == '/';
 
     private FileModes() {}

@@ -347,7 +347,10 @@ public final class Checkpointer implements AutoCloseable {
         return durable;
     }
 
-    /** Runs a passive checkpoint. Returns the number of frames in the WAL, checkpointed or not; 0 if the checkpoint was skipped or the disk is full. */
+    /**
+     * Runs a passive checkpoint. Returns the number of frames in the WAL, checkpointed or not; 0 if the checkpoint was
+     * skipped or the disk is full.
+     */
     private long checkpoint() {
         running.lock();
         try {
@@ -374,8 +377,8 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * Tolerates a checkpoint that could not grow the database file. The WAL then keeps its frames, and a later checkpoint copies them
-     * again. SQLite reports a failed sync with another code.
+     * Tolerates a checkpoint that could not grow the database file. The WAL then keeps its frames, and a later
+     * checkpoint copies them again. SQLite reports a failed sync with another code.
      */
     private static void throwUnlessDiskIsFull(String attempted, SQLException error) {
         if (error.getErrorCode() != SQLiteErrorCode.SQLITE_FULL.code) {

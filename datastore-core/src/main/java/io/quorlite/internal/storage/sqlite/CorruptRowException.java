@@ -19,7 +19,10 @@ public final class CorruptRowException extends CorruptDatabaseException {
         return rowId;
     }
 
-    /** Returns the row's key, or null if that is corrupt too. The message omits the key, because any client may receive it. */
+    /**
+     * Returns the row's key, or null if that is corrupt too. The message omits the key, because any client may receive
+     * it.
+     */
     public byte @Nullable [] key() {
         return key;
     }

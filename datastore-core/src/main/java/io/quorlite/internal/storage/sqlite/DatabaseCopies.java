@@ -325,8 +325,8 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Checks the B-trees like {@link #checkTrees(Connection)}, but accepts pages that no table uses. A client leaves such pages if it removes a table with
-     * {@code PRAGMA writable_schema}.
+     * Checks the B-trees like {@link #checkTrees(Connection)}, but accepts pages that no table uses. A client leaves
+     * such pages if it removes a table with {@code PRAGMA writable_schema}.
      */
     public static void checkReachableTrees(Connection connection) throws SQLException {
         try {

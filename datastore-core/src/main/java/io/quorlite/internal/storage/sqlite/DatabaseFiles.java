@@ -13,8 +13,7 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 
 /**
- * Replaces a database file atomically: a crash at any point leaves either the old or the new file
- * intact. Stateless.
+ * Replaces a database file atomically: a crash at any point leaves either the old or the new file intact. Stateless.
  *
  * <p>The danger is that SQLite would replay the old database's WAL into the new file. One rename is therefore the
  * commit point, after which start-up always rolls forward:

@@ -11,9 +11,11 @@ import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** One version of a closed database: its file, overlaid with some frames of its WAL. Valid while {@code source} is open.
+/**
+ * One version of a closed database: its file, overlaid with some frames of its WAL. Valid while {@code source} is open.
  *
- * @param walOffsets the offsets of the pages that come from the WAL, by page number */
+ * @param walOffsets the offsets of the pages that come from the WAL, by page number
+ */
 public record DatabaseImage(WalFrames source, SortedMap<Integer, Long> walOffsets, int pageCount) {
     private static final int LITTLE_ENDIAN_MAGIC = 0x377f0682;
     private static final int WAL_FORMAT = 3_007_000;

@@ -28,7 +28,8 @@ import org.sqlite.SQLiteOpenMode;
  * replayed from the Raft log, which is compacted only up to the index that {@link Checkpointer#persist()} returned.
  *
  * <p>No other code in this process may open and close the database file, because POSIX releases all of a process's
- * locks on a file when any descriptor of it is closed. For this reason, the descriptors for syncing and for {@link PinnedFile} are closed last.
+ * locks on a file when any descriptor of it is closed. For this reason, the descriptors for syncing and for
+ * {@link PinnedFile} are closed last.
  *
  * @param <R> the type that reads the tables on one connection
  */
@@ -236,7 +237,10 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         }
     }
 
-    /** Opens a read-only connection inside a transaction, so that all its queries see one snapshot. The caller closes it. */
+    /**
+     * Opens a read-only connection inside a transaction, so that all its queries see one snapshot. The caller closes
+     * it.
+     */
     public Connection openSnapshot() throws SQLException {
         SQLiteConnection connection = connectReader();
         try {

@@ -37,7 +37,10 @@ public class StorageException extends RuntimeException {
                 : new StorageException("error while " + attempted, cause);
     }
 
-    /** Wraps the error of one of Quorlite's own statements while a database opens. Those statements are valid, so an error such as "no such column" means that the schema or the header is corrupt. */
+    /**
+     * Wraps the error of one of Quorlite's own statements while a database opens. Those statements are valid, so an
+     * error such as "no such column" means that the schema or the header is corrupt.
+     */
     public static StorageException ofOpening(Path file, SQLException cause) {
         int code = cause.getErrorCode();
         return code == SQLiteErrorCode.SQLITE_ERROR.code

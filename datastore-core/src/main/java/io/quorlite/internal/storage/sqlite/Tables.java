@@ -16,7 +16,10 @@ public interface Tables<R> {
                 && SqliteDatabase.queryLong(connection, "SELECT count(*) FROM sqlite_schema") == 0;
     }
 
-    /** Returns whether opening the database checkpoints a leftover WAL. If not, the database's owner must make that WAL durable before using it. */
+    /**
+     * Returns whether opening the database checkpoints a leftover WAL. If not, the database's owner must make that WAL
+     * durable before using it.
+     */
     default boolean checkpointsAtOpen() {
         return true;
     }
@@ -36,8 +39,10 @@ public interface Tables<R> {
     /** Returns a number that grows with the log entries that a version of the database has applied; at least 0. */
     long progress(DatabaseImage image) throws IOException, SQLException;
 
-    /** Throws {@link CorruptDatabaseException} unless a version of the database is consistent.
+    /**
+     * Throws {@link CorruptDatabaseException} unless a version of the database is consistent.
      *
-     * @param reassembled whether the version differs from SQLite's own recovery, so that every byte needs a checksum */
+     * @param reassembled whether the version differs from SQLite's own recovery, so that every byte needs a checksum
+     */
     void verify(DatabaseImage image, boolean reassembled) throws IOException, SQLException;
 }

@@ -10,9 +10,10 @@ import java.util.Deque;
 /**
  * Loads a table's pages into the operating system's cache ahead of {@code PRAGMA quick_check}. Not thread-safe.
  *
- * <p>That check visits a b-tree from right to left, so it reads a table that grew by appends backwards. The kernel reads
- * ahead only forwards, and every page would cost one request to the disk. This class follows the interior pages in the
- * check's order, and reads each batch of leaves in ascending order. It accepts any content, since the file may be corrupt.
+ * <p>That check visits a b-tree from right to left, so it reads a table that grew by appends backwards. The kernel
+ * reads ahead only forwards, and every page would cost one request to the disk. This class follows the interior pages
+ * in the check's order, and reads each batch of leaves in ascending order. It accepts any content, since the file may
+ * be corrupt.
  */
 final class TreeReadAhead {
     private static final int INTERIOR_TABLE_PAGE = 5;

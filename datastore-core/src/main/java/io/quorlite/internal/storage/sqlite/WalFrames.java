@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The frames of a closed database's WAL, including those after a corrupt frame, which SQLite ignores. A frame stores the running checksum, so each frame can be verified against its predecessor alone. Reads only. Not thread-safe. */
+/**
+ * The frames of a closed database's WAL, including those after a corrupt frame, which SQLite ignores. A frame stores
+ * the running checksum, so each frame can be verified against its predecessor alone. Reads only. Not thread-safe.
+ */
 public final class WalFrames implements Closeable {
     static final int HEADER_BYTES = 32;
     static final int FRAME_HEADER_BYTES = 24;

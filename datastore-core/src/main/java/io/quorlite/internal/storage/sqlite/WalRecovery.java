@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import org.slf4j.Logger;
 
-/** Validates the WAL of a killed process before SQLite checkpoints it. SQLite keeps only the frames before the first invalid one. If a checkpoint had already copied later frames, SQLite would write old pages over newer ones. */
+/**
+ * Validates the WAL of a killed process before SQLite checkpoints it. SQLite keeps only the frames before the first
+ * invalid one. If a checkpoint had already copied later frames, SQLite would write old pages over newer ones.
+ */
 public final class WalRecovery {
     private static final Logger log = Loggers.getLogger(WalRecovery.class);
 
@@ -17,9 +20,11 @@ public final class WalRecovery {
 
     private WalRecovery() {}
 
-    /** Leaves a WAL that is safe to checkpoint. Reads the whole database only if the WAL has a gap or seems stale.
+    /**
+     * Leaves a WAL that is safe to checkpoint. Reads the whole database only if the WAL has a gap or seems stale.
      *
-     * @throws CorruptDatabaseException if no version of the database is intact; both files are then unchanged */
+     * @throws CorruptDatabaseException if no version of the database is intact; both files are then unchanged
+     */
     static void prepare(Path file, Tables<?> tables) throws IOException {
         Path wal = DatabaseFiles.sibling(file, "-wal");
         if (wal.toFile().length() <= WalFrames.HEADER_BYTES) {

@@ -5,12 +5,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Avoids the WAL-reset bug of SQLite before 3.51.3 (https://sqlite.org/wal.html#walresetbug): a checkpoint that starts while another connection resets the WAL can lose
- * committed pages. A writer resets the WAL only in its first transaction after a complete checkpoint. So no checkpoint may start until such a transaction has committed.
+ * Avoids the WAL-reset bug of SQLite before 3.51.3 (https://sqlite.org/wal.html#walresetbug): a checkpoint that starts
+ * while another connection resets the WAL can lose committed pages. A writer resets the WAL only in its first
+ * transaction after a complete checkpoint. So no checkpoint may start until such a transaction has committed.
  * Thread-safe.
  */
 final class WalResetGuard {
-    /** The first commit that is reported after a checkpoint may have happened before the checkpoint ended, so the guard waits for two. */
+    /**
+     * The first commit that is reported after a checkpoint may have happened before the checkpoint ended, so the guard
+     * waits for two.
+     */
     private static final int COMMITS_NEEDED = 2;
 
     private final boolean affected;

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An unexplained failure of a read fails only that read; the check that follows decides whether the member is corrupt. */
+/**
+ * An unexplained failure of a read fails only that read; the check that follows decides whether the member is corrupt.
+ */
 @Timeout(120)
 @RealTime
 @SafetyVerdict

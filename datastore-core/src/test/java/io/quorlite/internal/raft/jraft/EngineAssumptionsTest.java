@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One test for each undocumented SOFAJRaft behaviour that we rely on. A test that fails after an upgrade points to the
- * code to review. {@code LateReadersTest} covers the assumption that the log manager reads the log in
- * {@code getEntry} and {@code getTerm}. {@code CommitNotifierTest} covers the assumption of {@link OneWayHeartbeat}.
+ * code to review. {@code LateReadersTest} covers the assumption that the log manager reads the log in {@code getEntry}
+ * and {@code getTerm}. {@code CommitNotifierTest} covers the assumption of {@link OneWayHeartbeat}.
  */
 @Timeout(180)
 @RealTime

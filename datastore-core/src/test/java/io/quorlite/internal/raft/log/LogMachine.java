@@ -76,9 +76,7 @@ final class LogMachine {
         log = openLog();
     }
 
-    /**
-     * @param losePowerIn the number of the disk change at which the power fails; 0 for no failure
-     */
+    /** @param losePowerIn the number of the disk change at which the power fails; 0 for no failure */
     void append(int count, int bytes, boolean newTerm, int losePowerIn, long seed) {
         // Never reuse a term for different entries: an earlier append may have left some on disk.
         term = Math.max(term, model.lastTerm()) + (newTerm ? 1 : 0);

@@ -9,7 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Wraps the real disk, and takes back the unsynced writes after a power loss. Directory changes are kept. Thread-safe. */
+/**
+ * Wraps the real disk, and takes back the unsynced writes after a power loss. Directory changes are kept. Thread-safe.
+ */
 public final class PowerLossDisk implements Disk {
     private record Overwritten(long number, long position, ByteBuffer bytes) {}
 

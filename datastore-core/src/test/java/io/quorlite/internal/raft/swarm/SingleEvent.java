@@ -167,7 +167,10 @@ final class SingleEvent {
         }
     }
 
-    /** Renews a lease as etcd's client does: after a third of its TTL, and only until a whole TTL passes without a response. */
+    /**
+     * Renews a lease as etcd's client does: after a third of its TTL, and only until a whole TTL passes without a
+     * response.
+     */
     private void holdLease(ClientThreads threads, FaultyMember member, long id, SplittableRandom own)
             throws InterruptedException {
         long renewedNanos = System.nanoTime();

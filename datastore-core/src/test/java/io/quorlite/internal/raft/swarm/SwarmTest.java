@@ -22,7 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link Swarm}s and {@link SingleEvent}s. {@code -Dswarm.parallel} sets how many run at once; each mostly waits. */
+/**
+ * Runs {@link Swarm}s and {@link SingleEvent}s. {@code -Dswarm.parallel} sets how many run at once; each mostly waits.
+ */
 @Full
 @RealTime
 class SwarmTest {
@@ -49,7 +51,9 @@ class SwarmTest {
         run((seed, directory) -> new SingleEvent(seed, directory).run(), freshSeeds());
     }
 
-    /** The mutant shows only if the leader dies between replicating a write and committing it, so it gets several runs. */
+    /**
+     * The mutant shows only if the leader dies between replicating a write and committing it, so it gets several runs.
+     */
     @Hunt
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -23,10 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A seeded test of page capture and the WAL writer against SQLite itself. Three members take turns as the leader; some transactions are lost after SQLite has committed them.
- * Readers hold snapshots throughout, and after each step SQLite recovers a copy of the files as it would after a crash.
+ * A seeded test of page capture and the WAL writer against SQLite itself. Three members take turns as the leader; some
+ * transactions are lost after SQLite has committed them. Readers hold snapshots throughout, and after each step SQLite
+ * recovers a copy of the files as it would after a crash.
  *
- * <p>Each transaction moves money between accounts, and stores its sequence number and a random tag in the table {@code state}.
+ * <p>Each transaction moves money between accounts, and stores its sequence number and a random tag in the table
+ * {@code state}.
  */
 public final class WalSimulation {
     private static final int MEMBERS = 3;
@@ -244,7 +246,10 @@ public final class WalSimulation {
         }
     }
 
-    /** Reads all members concurrently with the other steps, on long-lived connections. Returns the number of transactions. */
+    /**
+     * Reads all members concurrently with the other steps, on long-lived connections. Returns the number of
+     * transactions.
+     */
     private int readContinuously() throws SQLException {
         List<Connection> readers = new ArrayList<>();
         int count = 0;

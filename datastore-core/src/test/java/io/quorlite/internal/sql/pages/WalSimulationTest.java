@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@link WalSimulation} on the real code, and on mutants that it must catch. Add any failing seed here as a regression case. */
+/**
+ * Runs {@link WalSimulation} on the real code, and on mutants that it must catch. Add any failing seed here as a
+ * regression case.
+ */
 @Timeout(300)
 class WalSimulationTest {
     private static final int TRANSACTIONS = 100;

@@ -89,7 +89,10 @@ class LargeTransactionTest {
         }
     }
 
-    /** SQLite rolls back a transaction whose write is interrupted. The rest must not be committed without the earlier rows. */
+    /**
+     * SQLite rolls back a transaction whose write is interrupted. The rest must not be committed without the earlier
+     * rows.
+     */
     @Test
     void timedOutWriteAbortsTheTransaction() throws Exception {
         try (Connection connection = insertRows(leader());

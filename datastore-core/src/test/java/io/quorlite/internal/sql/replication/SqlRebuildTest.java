@@ -26,9 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the repair of an SQL database whose file was modified externally.
- */
+/** Tests the repair of an SQL database whose file was modified externally. */
 @Timeout(180)
 @RealTime
 @SafetyVerdict

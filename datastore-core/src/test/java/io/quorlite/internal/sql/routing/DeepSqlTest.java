@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An embedding application with a small stack runs statements that make SQLite recurse deeply. A regression crashes the JVM. */
+/**
+ * An embedding application with a small stack runs statements that make SQLite recurse deeply. A regression crashes the
+ * JVM.
+ */
 @Timeout(120)
 @Full
 class DeepSqlTest {

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares query plans and results with sqlite-jdbc's after the schema or the statistics have changed. Each query runs on a follower's read connection, on the leader's, and on the
- * write connection.
+ * Compares query plans and results with sqlite-jdbc's after the schema or the statistics have changed. Each query runs
+ * on a follower's read connection, on the leader's, and on the write connection.
  */
 @Full
 @Timeout(180)
@@ -121,7 +121,9 @@ class SchemaAndStatisticsTest {
         }
     }
 
-    /** Compares a query's outcome on all connections with that on a new connection to SQLite, and returns the outcome. */
+    /**
+     * Compares a query's outcome on all connections with that on a new connection to SQLite, and returns the outcome.
+     */
     private String compare(String sql) throws SQLException {
         String expected;
         try (Connection fresh = DriverManager.getConnection(url)) {

@@ -318,7 +318,10 @@ class LeaderTransactionsTest extends LeaderTestBase {
         assertThat(transactions.isOver(scheduled)).isTrue();
     }
 
-    /** The statement fitted on the disk, but its chunks in the Raft log would take the space that the key-value store needs. */
+    /**
+     * The statement fitted on the disk, but its chunks in the Raft log would take the space that the key-value store
+     * needs.
+     */
     @Test
     void largeGroupFailsIfDiskFillsBetweenItsChunks() throws Exception {
         AtomicBoolean full = new AtomicBoolean();

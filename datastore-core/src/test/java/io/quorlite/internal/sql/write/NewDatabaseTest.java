@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the first commit group of a database. A member's file is blank, or has the format of 0.2, as release 0.3 creates it. */
+/**
+ * Tests the first commit group of a database. A member's file is blank, or has the format of 0.2, as release 0.3
+ * creates it.
+ */
 @SafetyVerdict
 class NewDatabaseTest {
     @TempDir

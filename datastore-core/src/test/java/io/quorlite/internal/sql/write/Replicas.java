@@ -22,7 +22,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Drives an {@link WritableReplica} without a scheduler or a log. A commit group is represented by the list of its log entries. */
+/**
+ * Drives an {@link WritableReplica} without a scheduler or a log. A commit group is represented by the list of its log
+ * entries.
+ */
 public final class Replicas {
     static final long NOW = 1_790_000_000_000L;
 
@@ -86,7 +89,10 @@ public final class Replicas {
         return entries;
     }
 
-    /** Applies a commit group unless the replica already has its sequence number. Returns the error of a rejected commit, or null. */
+    /**
+     * Applies a commit group unless the replica already has its sequence number. Returns the error of a rejected
+     * commit, or null.
+     */
     public static @Nullable SqliteError apply(WritableReplica replica, List<SqlEntry> group, long index) {
         return replica.follows(last(group))
                 ? replica.applyCommitted(last(group), earlierChunks(group), index, 1)

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A member of an {@link SqlSimulation}. */
 final class SimulatedSqlMember implements Replica {
-    /** How a member handled a committed group: as its own, as another member's, or not at all because its sequence number was taken. */
+    /**
+     * How a member handled a committed group: as its own, as another member's, or not at all because its sequence
+     * number was taken.
+     */
     enum ApplyResult {
         OWN,
         OTHER,

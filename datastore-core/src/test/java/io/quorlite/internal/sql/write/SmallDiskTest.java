@@ -136,7 +136,9 @@ class SmallDiskTest {
         }
     }
 
-    /** The statement adds no page, but its WAL grows. Its subquery makes it run long enough for the watchdog's samples. */
+    /**
+     * The statement adds no page, but its WAL grows. Its subquery makes it run long enough for the watchdog's samples.
+     */
     @Test
     @RealTime
     @EnabledOnOs(OS.LINUX)

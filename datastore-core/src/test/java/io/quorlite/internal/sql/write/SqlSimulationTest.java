@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that members which applied the same log have the same rows, despite leader changes and restarts. Each run replicates statements first and then pages, after which the files must be identical. Add any
- * failing seed here as a regression case.
+ * Tests that members which applied the same log have the same rows, despite leader changes and restarts. Each run
+ * replicates statements first and then pages, after which the files must be identical. Add any failing seed here as a
+ * regression case.
  */
 class SqlSimulationTest {
     private static final int STEPS_PER_FORMAT = 75;

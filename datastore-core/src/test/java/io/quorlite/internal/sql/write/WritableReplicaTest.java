@@ -139,7 +139,10 @@ class WritableReplicaTest {
         assertThat(TableDump.rows(leader.writer(), "SELECT * FROM c")).containsExactly("77");
     }
 
-    /** Version 0.2 proposed such groups, as it let clients drop shadow tables and did not flush virtual tables before the commit. */
+    /**
+     * Version 0.2 proposed such groups, as it let clients drop shadow tables and did not flush virtual tables before
+     * the commit.
+     */
     @Test
     void skipsCommittedGroupWhoseVirtualTableCannotWrite() throws Exception {
         open(GroupFormat.STATEMENTS);
@@ -423,7 +426,10 @@ class WritableReplicaTest {
         assertThat(rowsAfterCrash("crashed.db")).containsExactly("first", "won");
     }
 
-    /** A restored file has no page checksums yet, so only the other members can notice that the leader's copy has changed. */
+    /**
+     * A restored file has no page checksums yet, so only the other members can notice that the leader's copy has
+     * changed.
+     */
     @Test
     void conversionOfRestoredDatabaseKeepsRowsThatTheLeaderHasLost() throws Exception {
         restoreDifferingReplicas(ConversionPermit.Kind.ALL_PAGES);

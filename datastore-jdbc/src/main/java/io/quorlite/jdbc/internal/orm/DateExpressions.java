@@ -65,7 +65,10 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
         return ((FunctionExpression) call).getArguments().get(index);
     }
 
-    /** Returns the name of the unit that is a call's first argument. Uses reflection, because the enum moved in Hibernate 7. */
+    /**
+     * Returns the name of the unit that is a call's first argument. Uses reflection, because the enum moved in
+     * Hibernate 7.
+     */
     private static String unitOf(SqlAstNode call) {
         Object unit = argument(call, 0);
         try {

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.TimeZone;
 import java.util.regex.Pattern;
 
-/** SQL fragments that compute with dates. An argument named {@code millis} is SQL for the milliseconds from 1970-01-01 00:00 to a local time. Stateless. */
+/**
+ * SQL fragments that compute with dates. An argument named {@code millis} is SQL for the milliseconds from 1970-01-01
+ * 00:00 to a local time. Stateless.
+ */
 final class DateSql {
     static final long DAY_MILLIS = 86_400_000;
 
@@ -83,7 +86,10 @@ final class DateSql {
         return value;
     }
 
-    /** Converts a local time to another zone. The SQL lists the zones' transitions, because SQLite knows only the server's zone. */
+    /**
+     * Converts a local time to another zone. The SQL lists the zones' transitions, because SQLite knows only the
+     * server's zone.
+     */
     static String shift(String millis, ZoneId from, ZoneId to) {
         return from.equals(to) ? millis : offset(offset(millis, from, false, FIRST, LAST), to, true, FIRST, LAST);
     }

@@ -19,8 +19,8 @@ import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The selection of {@link QuorliteDialect} for this driver's connections. A {@code DialectResolver} would lose to the community's resolver, depending on
- * the order of the class path, and to the setting that names {@code SQLiteDialect}.
+ * The selection of {@link QuorliteDialect} for this driver's connections. A {@code DialectResolver} would lose to the
+ * community's resolver, depending on the order of the class path, and to the setting that names {@code SQLiteDialect}.
  */
 public final class DialectSelection implements ServiceContributor {
     static final String COMMUNITY = "org.hibernate.community.dialect.SQLiteDialect";

@@ -7,8 +7,9 @@ import org.hibernate.id.enhanced.AccessCallback;
 import org.hibernate.id.enhanced.PooledOptimizer;
 
 /**
- * Hibernate's pooled ID optimizer without its lock. A thread would hold that lock while it waits for the database's write lock, whose holder
- * may need an ID too. Here, concurrent threads use separate blocks of IDs, as separate instances of the application do.
+ * Hibernate's pooled ID optimizer without its lock. A thread would hold that lock while it waits for the database's
+ * write lock, whose holder may need an ID too. Here, concurrent threads use separate blocks of IDs, as separate
+ * instances of the application do.
  */
 public final class IdBlocks extends PooledOptimizer {
     private final Deque<PooledOptimizer> idle = new ConcurrentLinkedDeque<>();

@@ -29,7 +29,10 @@ import org.hibernate.mapping.ForeignKey;
 import org.hibernate.mapping.Table;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 
-/** The checks at Hibernate's start for faults that would be silent: the wrong dialect, dates in another form, and constraints that a schema update could not add. */
+/**
+ * The checks at Hibernate's start for faults that would be silent: the wrong dialect, dates in another form, and
+ * constraints that a schema update could not add.
+ */
 public final class MappingCheck implements Integrator {
     private static final String UNIQUE_KEYS =
             "SELECT i.name, c.name FROM pragma_index_list(?1) i, pragma_index_info(i.name) c WHERE i.\"unique\""
@@ -98,7 +101,9 @@ public final class MappingCheck implements Integrator {
         }
     }
 
-    /** Samples the date columns for values of another {@code date_class}. SQLite sorts every number before every text. */
+    /**
+     * Samples the date columns for values of another {@code date_class}. SQLite sorts every number before every text.
+     */
     private static void checkDates(Connection connection, Table table) throws SQLException {
         DateStorage dates = connection.unwrap(SessionConnection.class).dates();
         for (Column column : table.getColumns()) {

@@ -41,7 +41,10 @@ import org.hibernate.sql.model.ast.ColumnWriteFragment;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
-/** The SQL of one Hibernate query. SQLite has no date or decimal type, so this class adds the conversions that other databases apply implicitly. */
+/**
+ * The SQL of one Hibernate query. SQLite has no date or decimal type, so this class adds the conversions that other
+ * databases apply implicitly.
+ */
 final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTranslator<T> {
     /** The delimiter of an operand's index in an SQL fragment. */
     private static final String MARK = "\0";
@@ -82,7 +85,10 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         return neededKinds.getOrDefault(node, Kind.of(node));
     }
 
-    /** Makes a date function, such as {@code current_timestamp}, yield the form of the column or expression that receives its value. */
+    /**
+     * Makes a date function, such as {@code current_timestamp}, yield the form of the column or expression that
+     * receives its value.
+     */
     private void assign(SqlAstNode target, @Nullable SqlAstNode value) {
         Kind kind = neededKind(target);
         if (kind != null && value != null) {

@@ -26,7 +26,10 @@ import org.hibernate.sql.exec.spi.JdbcOperation;
 import org.hibernate.tool.schema.internal.StandardTableExporter;
 import org.hibernate.tool.schema.spi.Exporter;
 
-/** The community's SQLite dialect with constraints, and with queries that match how the driver stores values. Keeps that dialect's column types. */
+/**
+ * The community's SQLite dialect with constraints, and with queries that match how the driver stores values. Keeps that
+ * dialect's column types.
+ */
 final class QuorliteDialect extends SQLiteDialect {
     private final DateStorage dates;
 
@@ -35,7 +38,10 @@ final class QuorliteDialect extends SQLiteDialect {
         this.dates = dates;
     }
 
-    /** Returns the dialect as a plain {@code Dialect}, so that the JVM can verify the caller without the community's jar. */
+    /**
+     * Returns the dialect as a plain {@code Dialect}, so that the JVM can verify the caller without the community's
+     * jar.
+     */
     static Dialect of(DialectResolutionInfo info, DateStorage dates) {
         return new QuorliteDialect(info, dates);
     }
@@ -106,7 +112,9 @@ final class QuorliteDialect extends SQLiteDialect {
         };
     }
 
-    /** Returns the DDL of constraints. SQLite can add a unique index to any table, but a foreign key only to a new one. */
+    /**
+     * Returns the DDL of constraints. SQLite can add a unique index to any table, but a foreign key only to a new one.
+     */
     @Override
     public UniqueDelegate getUniqueDelegate() {
         return new AlterTableUniqueDelegate(this) {

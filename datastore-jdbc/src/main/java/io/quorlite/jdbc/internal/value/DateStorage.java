@@ -21,8 +21,8 @@ import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way in which a connection stores dates, as set by sqlite-jdbc's options {@code date_class}, {@code date_precision}
- * and {@code date_string_format}.
+ * The way in which a connection stores dates, as set by sqlite-jdbc's options {@code date_class},
+ * {@code date_precision} and {@code date_string_format}.
  *
  * @param seconds whether an integer counts seconds since 1970 instead of milliseconds
  * @param pattern the {@link SimpleDateFormat} pattern of a date that is stored as text
@@ -35,7 +35,10 @@ public record DateStorage(DateClass dateClass, boolean seconds, String pattern) 
         INTEGER,
         REAL,
         TEXT,
-        /** Text as SQLite's date functions write it, with all digits of the second. Equal values have equal text, which sorts by time. */
+        /**
+         * Text as SQLite's date functions write it, with all digits of the second. Equal values have equal text, which
+         * sorts by time.
+         */
         ISO
     }
 

@@ -6,9 +6,9 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 
 /**
- * Formats an SQLite REAL value as text, as SQLite 3.53 and later do, so that {@code getString()} matches
- * {@code CAST(x AS TEXT)}; Java's own formatting gives different digits. The text has 17 significant digits. It is
- * shortened if those digits end in a run of zeros or nines and the shorter number is the same double.
+ * Formats an SQLite REAL value as text, as SQLite 3.53 and later do, so that {@code getString()} matches {@code CAST(x
+ * AS TEXT)}; Java's own formatting gives different digits. The text has 17 significant digits. It is shortened if those
+ * digits end in a run of zeros or nines and the shorter number is the same double.
  */
 final class RealText {
     private static final int DIGITS = 17;

@@ -57,9 +57,7 @@ public final class Storage {
         return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /**
-     * Converts a Java value to one of SQLite's storage classes. Dates need a {@link DateStorage} instead.
-     */
+    /** Converts a Java value to one of SQLite's storage classes. Dates need a {@link DateStorage} instead. */
     public static @Nullable Object of(@Nullable Object value) throws SQLException {
         if (value == null || value instanceof String || value instanceof Long || value instanceof Double) {
             return value;

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request with which a session waits for its next {@link ChangeNotification}. It has the form of a query, so that the wire protocol is unchanged, but SQLite
- * never sees it. The first poll of a session, or of other tables, returns at once that anything may have changed.
+ * The request with which a session waits for its next {@link ChangeNotification}. It has the form of a query, so that
+ * the wire protocol is unchanged, but SQLite never sees it. The first poll of a session, or of other tables, returns at
+ * once that anything may have changed.
  *
  * @param tables the tables to follow; empty for all
  */

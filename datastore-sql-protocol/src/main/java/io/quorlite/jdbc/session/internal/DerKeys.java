@@ -34,7 +34,8 @@ final class DerKeys {
     /**
      * Decodes the content of a PEM block.
      *
-     * @param publicKey supplies the algorithm and curve of a key in OpenSSL's format; if null, an EC key must name its curve
+     * @param publicKey supplies the algorithm and curve of a key in OpenSSL's format; if null, an EC key must name its
+     *     curve
      */
     static PrivateKey decode(String label, byte[] der, @Nullable PublicKey publicKey) throws GeneralSecurityException {
         byte[] pkcs8 = label.equals("PRIVATE KEY")

@@ -15,9 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed {@code PRAGMA foreign_keys} or {@code PRAGMA query_only} statement. The JDBC driver and the Hrana service handle these pragmas themselves,
- * because they change the settings with which the connection's transactions begin. The settings therefore survive a
- * change of leader.
+ * A parsed {@code PRAGMA foreign_keys} or {@code PRAGMA query_only} statement. The JDBC driver and the Hrana service
+ * handle these pragmas themselves, because they change the settings with which the connection's transactions begin. The
+ * settings therefore survive a change of leader.
  *
  * @param wanted the value to set; null if the pragma only queries the setting
  */
@@ -72,7 +72,8 @@ public record DriverPragma(Setting setting, @Nullable Boolean wanted) {
     }
 
     /**
-     * Returns the result of {@code PRAGMA foreign_keys}. Queries the database if the connection has no setting of its own, without beginning a transaction.
+     * Returns the result of {@code PRAGMA foreign_keys}. Queries the database if the connection has no setting of its
+     * own, without beginning a transaction.
      *
      * @param settings the connection's settings
      */

@@ -4,7 +4,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The heap from which Quorlite derives its memory limits: the JVM's maximum, or less if the application sets the system property {@value #PROPERTY}. Stateless. */
+/**
+ * The heap from which Quorlite derives its memory limits: the JVM's maximum, or less if the application sets the system
+ * property {@value #PROPERTY}. Stateless.
+ */
 public final class HeapBudget {
     private static final String PROPERTY = "quorlite.heap";
     private static final long BYTES_MIN = 64L << 20;
@@ -15,7 +18,10 @@ public final class HeapBudget {
         return bytes(System.getProperty(PROPERTY), Runtime.getRuntime().maxMemory());
     }
 
-    /** Throws if the property is invalid. Call it before any class initializer reads the budget, because a failed initializer hides the message. */
+    /**
+     * Throws if the property is invalid. Call it before any class initializer reads the budget, because a failed
+     * initializer hides the message.
+     */
     public static void requireValid() {
         var unused = bytes();
     }

@@ -1,15 +1,17 @@
 package io.quorlite.jdbc.session.internal;
 
 /**
- * The internal statements with which {@code sql import} uploads a database file to the leader. They are not SQL, so they
- * cannot collide with an application's statements. Drivers and followers forward them like any write. They must be sent
- * exactly as written here, in auto-commit mode, on one connection. After a conflict (SQLState 40001), the client must
- * restart at offset 0.
+ * The internal statements with which {@code sql import} uploads a database file to the leader. They are not SQL, so
+ * they cannot collide with an application's statements. Drivers and followers forward them like any write. They must be
+ * sent exactly as written here, in auto-commit mode, on one connection. After a conflict (SQLState 40001), the client
+ * must restart at offset 0.
  */
 public final class ImportStatements {
     public static final String VERB = "IMPORT";
 
-    /** Appends a chunk. The parameters are the chunk's offset in the file, and its bytes. Offset 0 starts a new upload. */
+    /**
+     * Appends a chunk. The parameters are the chunk's offset in the file, and its bytes. Offset 0 starts a new upload.
+     */
     public static final String APPEND = VERB + " APPEND ?, ?";
 
     /** Checks the uploaded file, and replaces the empty database with it. The parameter is the file's size in bytes. */
@@ -18,7 +20,10 @@ public final class ImportStatements {
     /** Like {@link #FINISH}, but replaces a database that need not be empty. A partial restore uses it. */
     public static final String REPLACE = VERB + " REPLACE ?";
 
-    /** Marks an import that inserted rows instead of a file, for the audit log. An ordinary write, which every release accepts. */
+    /**
+     * Marks an import that inserted rows instead of a file, for the audit log. An ordinary write, which every release
+     * accepts.
+     */
     public static final String ROWS_COPIED = "/* quorlite: rows imported */ PRAGMA user_version = 0";
 
     private ImportStatements() {}

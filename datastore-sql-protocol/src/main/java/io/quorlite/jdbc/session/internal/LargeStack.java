@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads whose stack is large enough for SQLite, which recurses in native code: a stack overflow there crashes the process. Internal to Quorlite;
- * applications do not need this class. Thread-safe.
+ * Threads whose stack is large enough for SQLite, which recurses in native code: a stack overflow there crashes the
+ * process. Internal to Quorlite; applications do not need this class. Thread-safe.
  */
 public final class LargeStack {
     /**

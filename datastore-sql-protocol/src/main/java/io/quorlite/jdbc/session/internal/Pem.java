@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
-/** Reads and writes certificates and private keys in PEM format. Needs only the JDK, so that the driver can use it. Stateless. */
+/**
+ * Reads and writes certificates and private keys in PEM format. Needs only the JDK, so that the driver can use it.
+ * Stateless.
+ */
 public final class Pem {
     private static final String KEY_LABELS = "(RSA |EC )?PRIVATE KEY";
     private static final Pattern BLOCK = Pattern.compile("-+BEGIN ([A-Z0-9 ]+)-+([A-Za-z0-9+/=\\s]+)-+END ");

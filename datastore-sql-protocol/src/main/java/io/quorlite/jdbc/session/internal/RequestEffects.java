@@ -9,8 +9,7 @@ import java.util.List;
 
 /**
  * Conservative analysis of what an SQL request may have done on the server, for use when the request fails or its
- * response is lost.
- * Stateless.
+ * response is lost. Stateless.
  */
 public final class RequestEffects {
     private RequestEffects() {}

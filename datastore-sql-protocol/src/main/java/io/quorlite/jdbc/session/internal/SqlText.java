@@ -94,7 +94,10 @@ public record SqlText(String sql, String verb, boolean returning) {
         return calls(Set.of("CHANGES", "TOTAL_CHANGES"));
     }
 
-    /** Returns whether the statement may read {@code data_version}, which ignores the commits of the session that performed the writes. */
+    /**
+     * Returns whether the statement may read {@code data_version}, which ignores the commits of the session that
+     * performed the writes.
+     */
     public boolean asksForDataVersion() {
         return sql.toLowerCase(Locale.ROOT).contains("pragma_data_version");
     }

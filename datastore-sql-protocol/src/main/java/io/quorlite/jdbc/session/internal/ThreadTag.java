@@ -3,8 +3,8 @@ package io.quorlite.jdbc.session.internal;
 import java.util.UUID;
 
 /**
- * A comment at the start of an SQL string that identifies the client's thread. Two transactions with the same tag must not wait for each
- * other. Members of earlier releases forward and ignore the comment. Stateless.
+ * A comment at the start of an SQL string that identifies the client's thread. Two transactions with the same tag must
+ * not wait for each other. Members of earlier releases forward and ignore the comment. Stateless.
  */
 public final class ThreadTag {
     private static final String PREFIX = "/*quorlite thread ";

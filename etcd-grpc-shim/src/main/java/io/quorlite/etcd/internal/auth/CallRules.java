@@ -20,7 +20,10 @@ public enum CallRules {
     USERS,
     /** The rule for gRPC methods that only users with the root role may call. */
     ROOT,
-    /** The rule for SQL sessions: the user needs access to some database. Each call then checks the access to its own database. */
+    /**
+     * The rule for SQL sessions: the user needs access to some database. Each call then checks the access to its own
+     * database.
+     */
     SQL,
     /**
      * The rule for gRPC methods whose required permissions depend on the request, usually on its keys. The store checks

@@ -10,7 +10,10 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Identifies the caller of an SQL request over HTTP or a WebSocket. A token that is presented must be valid, even while authentication is disabled. Thread-safe. */
+/**
+ * Identifies the caller of an SQL request over HTTP or a WebSocket. A token that is presented must be valid, even while
+ * authentication is disabled. Thread-safe.
+ */
 public final class HranaAuthenticator {
     private final Datastore store;
     private final AuthInterceptor connections;

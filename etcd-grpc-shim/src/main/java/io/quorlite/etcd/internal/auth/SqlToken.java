@@ -1,7 +1,8 @@
 package io.quorlite.etcd.internal.auth;
 
 /**
- * A bearer token for one SQL database, without its secret. Stored as JSON, so the names of the components must not change.
+ * A bearer token for one SQL database, without its secret. Stored as JSON, so the names of the components must not
+ * change.
  *
  * @param hash the SHA-256 of the secret, in hexadecimal
  * @param expiresMillis the time from which the token is invalid; 0 if it does not expire

@@ -57,8 +57,8 @@ public final class ProtoMapper {
     /**
      * Creates the mapper.
      *
-     * @param responseMemory limits the memory of responses that clients have not read yet; encoded range responses count
-     *     against it
+     * @param responseMemory limits the memory of responses that clients have not read yet; encoded range responses
+     *     count against it
      */
     public ProtoMapper(NodeIdentity identity, ResponseMemoryLimiter responseMemory) {
         this.identity = identity;

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes watch messages as etcd's WatchResponse without the generated classes, so that each event is encoded once
- * and shared by all responses that contain it. The output is identical to protobuf's encoding. Thread-safe.
+ * Encodes watch messages as etcd's WatchResponse without the generated classes, so that each event is encoded once and
+ * shared by all responses that contain it. The output is identical to protobuf's encoding. Thread-safe.
  *
  * <pre>
  * WatchResponse: 1 header {1 cluster_id, 2 member_id, 3 revision, 4 raft_term}, 2 watch_id, 3 created, 4 canceled,

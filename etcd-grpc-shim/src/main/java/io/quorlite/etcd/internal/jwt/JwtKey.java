@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /** A key and algorithm for signing and verifying JSON Web Tokens. Immutable and thread-safe. */
 public final class JwtKey {
     /**
-     * The length to which a shorter HMAC secret is padded with zeros. etcd accepts secrets of any length, but Nimbus does
-     * not. HMAC itself pads a secret with zeros to at least this length, so signatures do not change.
+     * The length to which a shorter HMAC secret is padded with zeros. etcd accepts secrets of any length, but Nimbus
+     * does not. HMAC itself pads a secret with zeros to at least this length, so signatures do not change.
      */
     private static final int SECRET_BYTES_MIN = 64;
 
@@ -51,8 +51,8 @@ public final class JwtKey {
      * Creates a JWT key.
      *
      * @param method the RFC 7518 algorithm name: HS, RS, PS or ES with 256, 384 or 512, or EdDSA
-     * @param privateKey the signing key: a PEM private key, or any secret bytes for HS; null for a key that only verifies
-     *     tokens
+     * @param privateKey the signing key: a PEM private key, or any secret bytes for HS; null for a key that only
+     *     verifies tokens
      * @param publicKey the PEM public key or certificate; null to derive it from the private key
      * @throws IllegalArgumentException if the algorithm and keys do not match; the message is suitable for users
      */

@@ -116,8 +116,8 @@ public final class Probes {
 
     /**
      * Reads a key. A linearizable check also fails if the member is stalled: reads need no disk, so they would succeed
-     * while every write hangs. A serializable check fails only if the member is stuck, because a restart does not
-     * cure other stalls.
+     * while every write hangs. A serializable check fails only if the member is stuck, because a restart does not cure
+     * other stalls.
      */
     private CompletableFuture<String> read(ReadLevel level) {
         for (Impairment impairment : source.impairments()) {

@@ -150,7 +150,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .build());
     }
 
-    /** Moves a member and stores its URLs. The members dial by the stored scheme, so a change of scheme fails if it cannot be stored. */
+    /**
+     * Moves a member and stores its URLs. The members dial by the stored scheme, so a change of scheme fails if it
+     * cannot be stored.
+     */
     private CompletableFuture<MemberOutcome> update(MemberUpdateRequest request, PeerAddress address) {
         Map<Long, List<String>> present = new HashMap<>();
         members().forEach(member -> present.put(member.getID(), member.getPeerURLsList()));

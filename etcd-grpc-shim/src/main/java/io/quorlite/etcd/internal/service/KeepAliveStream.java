@@ -18,7 +18,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * One client's lease keep-alive stream. Renewals run concurrently, so that they share the quorum round that confirms them, and are answered in request order. The stream reads no requests while the client is not reading its responses. This object's monitor guards its state.
+ * One client's lease keep-alive stream. Renewals run concurrently, so that they share the quorum round that confirms
+ * them, and are answered in request order. The stream reads no requests while the client is not reading its responses.
+ * This object's monitor guards its state.
  */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     static final int RENEWALS_PER_STREAM_MAX = 2_048;

@@ -228,7 +228,9 @@ public final class KvService extends KVGrpc.KVImplBase {
         return txn;
     }
 
-    /** A read-only transaction. Its response is checked against the memory limit and sent in the same event loop task. */
+    /**
+     * A read-only transaction. Its response is checked against the memory limit and sent in the same event loop task.
+     */
     private final class TxnRead extends ClientRead<TxnResponse> {
         private final Executor loop = UnaryReplies.loop();
         private final Txn txn;

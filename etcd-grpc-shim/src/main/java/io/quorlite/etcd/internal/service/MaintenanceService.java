@@ -187,8 +187,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
 
     /**
-     * Streams a snapshot of the key-value store in etcd's file format, with a hash at the end, so that
-     * {@code etcdutl snapshot restore} accepts it.
+     * Streams a snapshot of the key-value store in etcd's file format, with a hash at the end, so that {@code etcdutl
+     * snapshot restore} accepts it.
      */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> client) {

@@ -20,12 +20,16 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The members' peer URLs in etcd's API. A member has only one peer address, which comes from the URL that sorts first.
- * A system record lists the URLs, one per line, if a member has several, or after a member was moved to the other scheme. Thread-safe.
+ * A system record lists the URLs, one per line, if a member has several, or after a member was moved to the other
+ * scheme. Thread-safe.
  */
 public final class PeerUrls {
     private static final String RECORD_PREFIX = "members/peer-urls/";
 
-    /** Exists after the first change of a scheme. Until then, stored schemes are ignored: release 0.4 did not keep them current, and a stale one must not turn TLS off. */
+    /**
+     * Exists after the first change of a scheme. Until then, stored schemes are ignored: release 0.4 did not keep them
+     * current, and a stale one must not turn TLS off.
+     */
     private static final String SCHEMES_RECORD = "members/peer-schemes";
 
     private static final int URLS_MAX = 32;
@@ -70,7 +74,8 @@ public final class PeerUrls {
     }
 
     /**
-     * Stores a member's URLs, and those of all members that have no record. Without a record, a member assumes its own scheme for the others, which is wrong after its restart with a new scheme.
+     * Stores a member's URLs, and those of all members that have no record. Without a record, a member assumes its own
+     * scheme for the others, which is wrong after its restart with a new scheme.
      *
      * @param present the URLs of all members, by ID
      */
@@ -130,9 +135,9 @@ public final class PeerUrls {
     }
 
     /**
-     * Converts a member's peer URLs to its peer address. Returns empty if the list is empty, is too long, or contains an
-     * invalid URL. Both http and https are accepted, because the cluster, not the joining member, decides whether peers
-     * use TLS.
+     * Converts a member's peer URLs to its peer address. Returns empty if the list is empty, is too long, or contains
+     * an invalid URL. Both http and https are accepted, because the cluster, not the joining member, decides whether
+     * peers use TLS.
      */
     public static Optional<PeerAddress> address(List<String> urls) {
         List<Optional<PeerAddress>> addresses =

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Counts one client's SQL calls, reports the slow ones, and audits those that create or replace a database. The sizes of values are estimates. Stateless. */
+/**
+ * Counts one client's SQL calls, reports the slow ones, and audits those that create or replace a database. The sizes
+ * of values are estimates. Stateless.
+ */
 record SqlUsage(RequestUsage usage, ClientName client) implements SqlObserver {
     @Override
     public void executed(

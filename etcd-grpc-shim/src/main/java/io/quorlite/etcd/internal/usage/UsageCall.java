@@ -252,7 +252,9 @@ public final class UsageCall<Q, R> extends SimpleForwardingServerCall<Q, R> impl
         }
     }
 
-    /** Returns the keys of an operation; for a transaction, those of its first operation or comparison. Null if none. */
+    /**
+     * Returns the keys of an operation; for a transaction, those of its first operation or comparison. Null if none.
+     */
     private static @Nullable KeyRange keysOf(Op op) {
         if (op instanceof Op.Range range) {
             return range.keys();

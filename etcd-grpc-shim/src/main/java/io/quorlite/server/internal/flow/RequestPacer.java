@@ -24,10 +24,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Paces the large writes of one HTTP/2 connection with flow control, so that a burst waits in its clients instead of filling the heap and the Raft pipeline. A stream starts with a window of 64 KiB, which is enough for a small request. The first bytes of a larger write state its size, and its window opens when the server's {@link Budget} admits that size. Confined to the connection's event loop.
+ * Paces the large writes of one HTTP/2 connection with flow control, so that a burst waits in its clients instead of
+ * filling the heap and the Raft pipeline. A stream starts with a window of 64 KiB, which is enough for a small request.
+ * The first bytes of a larger write state its size, and its window opens when the server's {@link Budget} admits that
+ * size. Confined to the connection's event loop.
  *
- * <p>An admitted write reserves capacity for bytes that have not arrived. Connections that upload slowly therefore have their own lane of the budget, and delay only each other.
- * New slow connections can still fill the ordinary lane, so a third lane then serves the connections that have uploaded promptly.
+ * <p>An admitted write reserves capacity for bytes that have not arrived. Connections that upload slowly therefore have
+ * their own lane of the budget, and delay only each other. New slow connections can still fill the ordinary lane, so a
+ * third lane then serves the connections that have uploaded promptly.
  */
 public final class RequestPacer extends Http2FrameListenerDecorator {
     public static final int INITIAL_WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
@@ -37,7 +41,10 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
     /** The size of a gRPC message's prefix: a compression flag and the length. */
     private static final int PREFIX_BYTES = 5;
 
-    /** How long an admitted write counts against the budget at most, so that a slow client or a lost quorum cannot block the queue. */
+    /**
+     * How long an admitted write counts against the budget at most, so that a slow client or a lost quorum cannot block
+     * the queue.
+     */
     private static final long ADMISSION_MILLIS = 1_000;
 
     /** The time within which an admitted write must arrive. Otherwise the write is late. */
@@ -158,7 +165,9 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
         }
     }
 
-    /** Sets the size up to which Netty refills a window. With 0, the client can use only the rest of the present window. */
+    /**
+     * Sets the size up to which Netty refills a window. With 0, the client can use only the rest of the present window.
+     */
     private void setWindow(Http2Stream stream, int bytes) throws Http2Exception {
         Http2LocalFlowController flow = connection.local().flowController();
         flow.incrementWindowSize(stream, bytes - flow.initialWindowSize(stream));
@@ -264,7 +273,10 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
 
     /** Admits large writes in order, a few at a time. Thread-safe. */
     private static final class Lane {
-        /** The size of the admitted writes from which further ones wait. A small write queues behind about this much from each member. */
+        /**
+         * The size of the admitted writes from which further ones wait. A small write queues behind about this much
+         * from each member.
+         */
         private static final long ADMITTED_BYTES_MAX = 4L << 20;
 
         private final Queue<LargeWrite> queue = new ArrayDeque<>();
@@ -279,7 +291,10 @@ public final class RequestPacer extends Http2FrameListenerDecorator {
             return admittedBytes > 0;
         }
 
-        /** Takes over a write that another lane has admitted, up to a limit, because paused clients may all resume at once. */
+        /**
+         * Takes over a write that another lane has admitted, up to a limit, because paused clients may all resume at
+         * once.
+         */
         private synchronized boolean tryAdopt(long bytes) {
             if (admittedBytes >= 2 * ADMITTED_BYTES_MAX) {
                 return false;

@@ -9,9 +9,10 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Limits the total memory of responses that clients have not read yet and of range responses that are being encoded, so
- * that enough remains for the store and its peer connections. Above the limit, new range requests {@linkplain WaitingReads wait}, and
- * clients that have stopped reading are disconnected, those with the most unread data first. Responses to other
- * requests are counted but never rejected, because they report operations that have already taken effect. Thread-safe.
+ * that enough remains for the store and its peer connections. Above the limit, new range requests
+ * {@linkplain WaitingReads wait}, and clients that have stopped reading are disconnected, those with the most unread
+ * data first. Responses to other requests are counted but never rejected, because they report operations that have
+ * already taken effect. Thread-safe.
  */
 public final class ResponseMemoryLimiter {
     /**

@@ -10,7 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the reads that have run out of memory because of other responses, and repeats them one at a time when memory is free. A read's size is unknown until it has run, so every read first runs without waiting. A waiting read holds neither a thread nor rows. Thread-safe.
+ * Queues the reads that have run out of memory because of other responses, and repeats them one at a time when memory
+ * is free. A read's size is unknown until it has run, so every read first runs without waiting. A waiting read holds
+ * neither a thread nor rows. Thread-safe.
  */
 public final class WaitingReads {
     /** How long reads wait while none of them is served. Clients that have stopped reading are disconnected sooner. */
@@ -45,7 +47,10 @@ public final class WaitingReads {
         boolean isCancelled();
     }
 
-    /** Runs {@code read}. The result fails for lack of memory if the read does not fit alone, the queue is full, or the timeout expires. */
+    /**
+     * Runs {@code read}. The result fails for lack of memory if the read does not fit alone, the queue is full, or the
+     * timeout expires.
+     */
     public <T> CompletableFuture<T> run(Read<T> read) {
         CompletableFuture<T> first = read.attempt();
         return first.isDone() && !first.isCompletedExceptionally()

@@ -22,8 +22,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS of a listener. A connection is checked after the handshake and then every three seconds, to detect revocation.
- * Thread-safe.
+ * The TLS of a listener. A connection is checked after the handshake and then every three seconds, to detect
+ * revocation. Thread-safe.
  */
 public final class ConnectionSecurity {
     private static final long RECHECK_SECONDS = 3;

@@ -120,7 +120,8 @@ public final class GrpcServer {
     /**
      * Starts a server on the configured addresses. If startup fails, all resources are released.
      *
-     * @param responseMemory limits the memory of unread responses; the services in {@code families} must use the same instance
+     * @param responseMemory limits the memory of unread responses; the services in {@code families} must use the same
+     *     instance
      * @param calls receives the metrics of all calls
      * @throws IOException if an address cannot be bound; the message names the address
      */

@@ -21,10 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Mutual TLS for a gRPC listener with the BoringSSL in gRPC's Netty. Unlike the JDK's TLS, its handshakes are fast before the JIT compiler has run. Thread-safe.
+ * Mutual TLS for a gRPC listener with the BoringSSL in gRPC's Netty. Unlike the JDK's TLS, its handshakes are fast
+ * before the JIT compiler has run. Thread-safe.
  *
- * <p>The identity's trust manager still verifies every client, and no session is resumed. BoringSSL rejects some certificates that the JDK accepts, such as those with Ed25519 keys,
- * so this class serves only the P-256 certificates of a cluster's own CA.
+ * <p>The identity's trust manager still verifies every client, and no session is resumed. BoringSSL rejects some
+ * certificates that the JDK accepts, such as those with Ed25519 keys, so this class serves only the P-256 certificates
+ * of a cluster's own CA.
  */
 final class NativeTls {
     private static final Logger log = Loggers.getLogger(NativeTls.class);
@@ -49,7 +51,10 @@ final class NativeTls {
         this.identity = identity;
     }
 
-    /** Creates the handler of one connection, or returns null if BoringSSL cannot serve this identity on this host. The first call loads the native library. */
+    /**
+     * Creates the handler of one connection, or returns null if BoringSSL cannot serve this identity on this host. The
+     * first call loads the native library.
+     */
     @Nullable SslHandler newHandler(ByteBufAllocator allocator) {
         SslContext current = currentContext();
         if (current == null) {
@@ -61,7 +66,10 @@ final class NativeTls {
         return handler;
     }
 
-    /** Returns the context, which holds the certificate and the names of the CAs, and is therefore replaced after a renewal or a CA rotation. */
+    /**
+     * Returns the context, which holds the certificate and the names of the CAs, and is therefore replaced after a
+     * renewal or a CA rotation.
+     */
     private synchronized @Nullable SslContext currentContext() {
         String alias = identity.keyManager().chooseEngineServerAlias("EC", null, null);
         if (alias == null) {

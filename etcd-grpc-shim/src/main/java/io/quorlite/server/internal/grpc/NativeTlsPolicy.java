@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether this JVM may use BoringSSL, which ignores the JDK's TLS settings and is linked against glibc. The decision does not load the library. */
+/**
+ * Decides whether this JVM may use BoringSSL, which ignores the JDK's TLS settings and is linked against glibc. The
+ * decision does not load the library.
+ */
 public final class NativeTlsPolicy {
     /** The entries of the JDKs' default policies. None restricts TLS 1.2 or 1.3 with ECDHE and P-256 certificates. */
     private static final Pattern HARMLESS = Pattern.compile(

@@ -38,14 +38,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves gRPC and HTTP/1.1 on one port, as etcd does. A connection that starts with the HTTP/2 preface goes to gRPC, which shares it with an {@link Http2Router}, and any other to the HTTP/1.1 handlers. It acts as gRPC's protocol negotiator, and its handler removes itself once
- * the protocol is known. A connection of the JDBC driver first moves to a dedicated event loop. Thread-safe.
+ * Serves gRPC and HTTP/1.1 on one port, as etcd does. A connection that starts with the HTTP/2 preface goes to gRPC,
+ * which shares it with an {@link Http2Router}, and any other to the HTTP/1.1 handlers. It acts as gRPC's protocol
+ * negotiator, and its handler removes itself once the protocol is known. A connection of the JDBC driver first moves to
+ * a dedicated event loop. Thread-safe.
  */
 final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
     private static final byte TLS_HANDSHAKE_RECORD = 0x16;
 
-    /** The offset of a client's first HTTP/2 setting, after the complete preface and the header of the settings frame. */
+    /**
+     * The offset of a client's first HTTP/2 setting, after the complete preface and the header of the settings frame.
+     */
     private static final int FIRST_SETTING_AT = 24 + 9;
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();

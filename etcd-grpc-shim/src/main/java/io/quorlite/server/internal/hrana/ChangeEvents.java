@@ -13,7 +13,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** One response to {@code GET /sql/DATABASE/changes}: change notifications as server-sent events, of which at most one is unsent. Confined to the connection's event loop. */
+/**
+ * One response to {@code GET /sql/DATABASE/changes}: change notifications as server-sent events, of which at most one
+ * is unsent. Confined to the connection's event loop.
+ */
 public final class ChangeEvents {
     private static final String CONTENT_TYPE = "text/event-stream";
     private static final long HEARTBEAT_SECONDS = 5;

@@ -11,7 +11,9 @@ import java.util.function.BooleanSupplier;
  * @param leading whether this member is the leader, in which case its SQL sessions need not forward statements
  */
 record HranaContext(SessionHost host, HranaStreams streams, HranaObserver observer, BooleanSupplier leading) {
-    /** The size up to which a request or a result is accepted even at the memory limit, so that transactions can end. */
+    /**
+     * The size up to which a request or a result is accepted even at the memory limit, so that transactions can end.
+     */
     static final int SMALL_BYTES = 16 << 10;
 
     /** An upper estimate of the heap that a parsed request takes for each byte of its JSON. */

@@ -106,7 +106,10 @@ final class HranaExchange {
         return form == Form.PIPELINE && (exchange.isOpen() || exchange.hasBegun());
     }
 
-    /** Runs a pipeline. The response is buffered, because a statement that fails after some rows must yield only an error. */
+    /**
+     * Runs a pipeline. The response is buffered, because a statement that fails after some rows must yield only an
+     * error.
+     */
     private void pipeline(HranaCall call, HranaSession session) throws IOException {
         List<Operation> operations = request.operations();
         out.raw("{\"results\":[");
@@ -128,8 +131,9 @@ final class HranaExchange {
     }
 
     /**
-     * Runs a batch, and streams its results as lines, at the pace at which the client reads them. The first line has the baton,
-     * and is written as late as possible, so that the baton of a short response records the state after the batch.
+     * Runs a batch, and streams its results as lines, at the pace at which the client reads them. The first line has
+     * the baton, and is written as late as possible, so that the baton of a short response records the state after the
+     * batch.
      */
     private boolean cursor(HranaCall call, HranaSession session) {
         List<Step> steps = ((Batch) request.operations().get(0)).steps();

@@ -34,8 +34,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the JSON of one HTTP request or WebSocket message. Fields may come in any order; unknown and null fields are ignored. The parser
- * builds no tree, so its memory is proportional to the body's size. Gson limits the nesting depth, as for etcd's gateway.
+ * Parses the JSON of one HTTP request or WebSocket message. Fields may come in any order; unknown and null fields are
+ * ignored. The parser builds no tree, so its memory is proportional to the body's size. Gson limits the nesting depth,
+ * as for etcd's gateway.
  */
 final class HranaParser {
     private interface Element<T> {

@@ -35,7 +35,10 @@ final class HranaSession implements AutoCloseable {
     private Transaction settings = Transaction.DEFERRED.guardDrops(true);
     private @Nullable HranaException abortCause;
 
-    /** Whether the last statement was a commit that failed. SQLite's clients then send a rollback, which must not hide that error. */
+    /**
+     * Whether the last statement was a commit that failed. SQLite's clients then send a rollback, which must not hide
+     * that error.
+     */
     private boolean commitFailed;
 
     private boolean failedToBegin;
@@ -256,7 +259,10 @@ final class HranaSession implements AutoCloseable {
         }
     }
 
-    /** Returns the error for a statement that has run, but whose result cannot be delivered. An ordinary error would claim that a write had no effect. */
+    /**
+     * Returns the error for a statement that has run, but whose result cannot be delivered. An ordinary error would
+     * claim that a write had no effect.
+     */
     HranaException undelivered(SqlText text, HranaException reason) {
         if (text.onlyReads() || abortCause != null) {
             return reason;

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hrana over one WebSocket: authenticates each message, and passes requests to their streams. The token of the latest
- * {@code hello} is checked again for each request, as if the request had come over HTTP. Confined to the connection's event
- * loop, except for {@link #stop}.
+ * {@code hello} is checked again for each request, as if the request had come over HTTP. Confined to the connection's
+ * event loop, except for {@link #stop}.
  */
 final class HranaSocket implements WebSocketSession.Receiver {
     static final String TRANSPORT = "websocket";
@@ -46,9 +46,7 @@ final class HranaSocket implements WebSocketSession.Receiver {
 
     private record Cursor(SocketCursor cursor, SocketStream stream) {}
 
-    /**
-     * @param heldBytes the heap memory used by the message and by the stored SQL strings that the message refers to
-     */
+    /** @param heldBytes the heap memory used by the message and by the stored SQL strings that the message refers to */
     private record Received(SocketMessage message, long heldBytes, boolean admitted) {}
 
     private final HranaContext context;

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A Hrana stream on this node: a session that a sequence of requests shares. Thread-safe; requests run one at a time. */
+/**
+ * A Hrana stream on this node: a session that a sequence of requests shares. Thread-safe; requests run one at a time.
+ */
 final class HranaStream {
     /** The part of a request that uses the session. */
     interface Work {

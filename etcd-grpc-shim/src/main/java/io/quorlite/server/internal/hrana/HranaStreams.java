@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * the client depends on is lost. Thread-safe; no method blocks.
  */
 final class HranaStreams {
-    /** The idle timeout of a stream with an open transaction. It is short, because HTTP does not show that a client has crashed. */
+    /**
+     * The idle timeout of a stream with an open transaction. It is short, because HTTP does not show that a client has
+     * crashed.
+     */
     private static final Duration TRANSACTION_IDLE = Duration.ofMinutes(1);
 
     private static final int RANDOM_BYTES = 12;

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The unsent JSON of a response. All chunks but the first count against the memory limit of SQL clients. Not thread-safe. */
+/**
+ * The unsent JSON of a response. All chunks but the first count against the memory limit of SQL clients. Not
+ * thread-safe.
+ */
 final class JsonBuffer implements AutoCloseable {
     private static final int CHUNK_BYTES = 32 << 10;
     private static final int BYTES_MAX = 64 << 20;
@@ -157,7 +160,10 @@ final class JsonBuffer implements AutoCloseable {
         return full.size() * CHUNK_BYTES + length;
     }
 
-    /** Removes everything that was appended since {@link #size} returned {@code size}. Nothing may have been sent in between. */
+    /**
+     * Removes everything that was appended since {@link #size} returned {@code size}. Nothing may have been sent in
+     * between.
+     */
     void truncate(int size) {
         while (full.size() * CHUNK_BYTES > size) {
             chunk = full.removeLast();

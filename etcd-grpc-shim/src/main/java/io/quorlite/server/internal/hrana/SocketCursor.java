@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor on a WebSocket. The event loop adds the client's fetch requests, and the thread that runs the batch fills them
- * with entries. That thread waits while there is no fetch request, as it does for a slow reader over HTTP.
+ * A cursor on a WebSocket. The event loop adds the client's fetch requests, and the thread that runs the batch fills
+ * them with entries. That thread waits while there is no fetch request, as it does for a slow reader over HTTP.
  */
 final class SocketCursor {
     /** The time that a client has to fetch further entries before the cursor fails. */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * stream, and resumes in the same way. The event loop queues requests. Each request starts after the previous response
  * has been written to the socket.
  *
- * <p>A client may send requests without waiting for responses. If a request that might have changed the stream's state does not run,
- * all later requests therefore fail: they could be the rest of a transaction.
+ * <p>A client may send requests without waiting for responses. If a request that might have changed the stream's state
+ * does not run, all later requests therefore fail: they could be the rest of a transaction.
  */
 final class SocketStream {
     private final HranaContext context;

@@ -15,7 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a statement's parameters as SQLite numbers them, and binds arguments by name. Sessions bind only by position. */
+/**
+ * Finds a statement's parameters as SQLite numbers them, and binds arguments by name. Sessions bind only by position.
+ */
 final class SqlParameters {
     private static final int COUNT_MAX = 32_766;
     private static final Pattern PARAMETER = Pattern.compile("\\?[0-9]{0,9}|[:@$][\\w$\\P{ASCII}]+");
@@ -63,7 +65,10 @@ final class SqlParameters {
         return name.equals(UNUSED) || name.equals(NAMELESS);
     }
 
-    /** Returns the arguments by position. A named argument may omit its prefix, and overrides a positional one. In an {@code EXPLAIN}, missing arguments are null. */
+    /**
+     * Returns the arguments by position. A named argument may omit its prefix, and overrides a positional one. In an
+     * {@code EXPLAIN}, missing arguments are null.
+     */
     static @Nullable Object[] bind(SqlText text, Execute statement) throws HranaException {
         @Nullable Object[] positional = statement.arguments().toArray();
         Map<String, @Nullable Object> named = statement.namedArguments();

@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of one batch on a follower, with few round trips to the leader. A <em>group</em> is a series of steps within a
- * transaction that would all run if none of them failed. A group is forwarded as one SQL string. If that string fails, it is
- * rolled back, and its steps run one by one, which shows the step that fails. A commit is never part of a group, because it
- * must not happen if a result cannot be delivered. Not thread-safe.
+ * Runs the steps of one batch on a follower, with few round trips to the leader. A <em>group</em> is a series of steps
+ * within a transaction that would all run if none of them failed. A group is forwarded as one SQL string. If that
+ * string fails, it is rolled back, and its steps run one by one, which shows the step that fails. A commit is never
+ * part of a group, because it must not happen if a result cannot be delivered. Not thread-safe.
  */
 final class StepGroups {
     static final int STEPS_MAX = 1_000;

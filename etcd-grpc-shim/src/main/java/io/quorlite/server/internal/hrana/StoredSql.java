@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The SQL strings that an HTTP stream or a WebSocket has stored under ids. They count against the memory limit. Not thread-safe. */
+/**
+ * The SQL strings that an HTTP stream or a WebSocket has stored under ids. They count against the memory limit. Not
+ * thread-safe.
+ */
 final class StoredSql implements AutoCloseable {
     private static final int COUNT_MAX = 256;
 
@@ -17,7 +20,10 @@ final class StoredSql implements AutoCloseable {
         this.host = host;
     }
 
-    /** Returns the error for an id that is in use. The caller must accept no further requests, because they would run the wrong SQL. */
+    /**
+     * Returns the error for an id that is in use. The caller must accept no further requests, because they would run
+     * the wrong SQL.
+     */
     static HranaException inUse(int id) {
         return new HranaException(
                 "INVALID_REQUEST", "sql_id " + id + " is in use; send close_sql before reusing an id");

@@ -11,7 +11,10 @@ import io.quorlite.server.internal.hrana.HranaRequest.StoreSql;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A conservative analysis, by keywords, of what operations that have not run yet would do to the state of a stream. Stateless. */
+/**
+ * A conservative analysis, by keywords, of what operations that have not run yet would do to the state of a stream.
+ * Stateless.
+ */
 final class StreamEffects {
     private StreamEffects() {}
 

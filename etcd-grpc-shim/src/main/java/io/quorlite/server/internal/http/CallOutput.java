@@ -4,8 +4,8 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 
 /**
- * The destination of the responses of an {@link HttpCall}: an HTTP response or a WebSocket. Confined to the connection's
- * event loop.
+ * The destination of the responses of an {@link HttpCall}: an HTTP response or a WebSocket. Confined to the
+ * connection's event loop.
  */
 interface CallOutput {
     /** Sends an error as the call's only response, and ends the output. */

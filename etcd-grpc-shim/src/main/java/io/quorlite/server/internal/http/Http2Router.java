@@ -28,7 +28,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * Routes each request of an HTTP/2 connection by its content type, because a reverse proxy sends gRPC calls, JSON and health checks over the same connection. gRPC owns the connection, and never sees the frames of the other requests. Confined to the connection's event loop.
+ * Routes each request of an HTTP/2 connection by its content type, because a reverse proxy sends gRPC calls, JSON and
+ * health checks over the same connection. gRPC owns the connection, and never sees the frames of the other requests.
+ * Confined to the connection's event loop.
  */
 public final class Http2Router extends Http2FrameListenerDecorator {
     private static final AsciiString GRPC = AsciiString.of("application/grpc");

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A request to an {@link HttpService}, and its JSON response. One thread at a time may respond; any thread may call {@link #isOpen}. */
+/**
+ * A request to an {@link HttpService}, and its JSON response. One thread at a time may respond; any thread may call
+ * {@link #isOpen}.
+ */
 public final class HttpExchange {
     private static final String JSON = "application/json";
     private static final String BEARER = "Bearer";
@@ -152,7 +155,10 @@ public final class HttpExchange {
         }
     }
 
-    /** Sends a part of a successful response. Completes after the socket has taken the part, or with false if the client has disconnected. */
+    /**
+     * Sends a part of a successful response. Completes after the socket has taken the part, or with false if the client
+     * has disconnected.
+     */
     public CompletableFuture<Boolean> sendAsync(String contentType, ByteBuffer part) {
         boolean first = !begun;
         begun = true;
@@ -180,7 +186,10 @@ public final class HttpExchange {
         });
     }
 
-    /** Responds with an error. If the response has begun, closes the connection instead, so that the client sees it as incomplete. */
+    /**
+     * Responds with an error. If the response has begun, closes the connection instead, so that the client sees it as
+     * incomplete.
+     */
     public void abort(int status, String json) {
         boolean close = begun;
         onLoop(() -> endAfter(close ? ctx.close() : writer.send(new HttpReply(status, JSON, json, true, ""))));

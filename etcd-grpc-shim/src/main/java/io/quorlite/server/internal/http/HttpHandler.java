@@ -38,9 +38,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Serves the requests of one HTTP/1.1 connection, or of an {@link HttpStream}, sequentially: health checks, metrics, and gRPC methods called with
- * JSON. While a request is being served, the handler keeps reading from the socket to detect a disconnect, and pauses
- * once the next request has arrived. A WebSocket upgrade is the connection's last request.
+ * Serves the requests of one HTTP/1.1 connection, or of an {@link HttpStream}, sequentially: health checks, metrics,
+ * and gRPC methods called with JSON. While a request is being served, the handler keeps reading from the socket to
+ * detect a disconnect, and pauses once the next request has arrived. A WebSocket upgrade is the connection's last
+ * request.
  */
 final class HttpHandler extends ChannelDuplexHandler {
     private static final Logger LOG = Loggers.getLogger(HttpHandler.class);

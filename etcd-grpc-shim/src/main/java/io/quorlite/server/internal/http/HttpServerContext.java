@@ -43,7 +43,8 @@ public record HttpServerContext(
     /**
      * Adds the HTTP/1.1 handlers to the pipeline after {@code ctx}.
      *
-     * @param closesIdle whether to close the connection if it is idle between requests, because anyone can occupy the listener's connections
+     * @param closesIdle whether to close the connection if it is idle between requests, because anyone can occupy the
+     *     listener's connections
      */
     public void addAfter(ChannelHandlerContext ctx, boolean closesIdle) {
         ctx.pipeline()

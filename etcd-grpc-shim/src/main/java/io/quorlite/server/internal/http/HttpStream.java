@@ -24,7 +24,9 @@ import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import java.net.SocketAddress;
 
 /**
- * One HTTP/2 stream as a channel of HTTP/1.1 messages, so that the same handlers serve both versions. Netty's own stream channels need a codec that gRPC does not use. A write completes when flow control has let it pass, and closing the channel resets an unfinished stream. Confined to the connection's event loop.
+ * One HTTP/2 stream as a channel of HTTP/1.1 messages, so that the same handlers serve both versions. Netty's own
+ * stream channels need a codec that gRPC does not use. A write completes when flow control has let it pass, and closing
+ * the channel resets an unfinished stream. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the stream
 final class HttpStream extends AbstractChannel {

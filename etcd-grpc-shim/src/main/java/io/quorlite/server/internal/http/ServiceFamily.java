@@ -7,8 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A group of related gRPC services for one kind of client, such as etcd's, which the client port serves.
- * Thread-safe.
+ * A group of related gRPC services for one kind of client, such as etcd's, which the client port serves. Thread-safe.
  */
 public interface ServiceFamily {
     List<BindableService> services();
@@ -30,7 +29,8 @@ public interface ServiceFamily {
     /**
      * Returns the services that speak HTTP themselves, by the first segment of their paths, such as {@code /sql}.
      *
-     * @param tokenRequired whether anyone can connect to the listener, so that each request must have a token of the service
+     * @param tokenRequired whether anyone can connect to the listener, so that each request must have a token of the
+     *     service
      */
     default Map<String, HttpService> httpServices(boolean tokenRequired) {
         return Map.of();

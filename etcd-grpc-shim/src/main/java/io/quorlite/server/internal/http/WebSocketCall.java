@@ -13,8 +13,8 @@ import java.util.function.Function;
 
 /**
  * Connects the incoming side of a WebSocket to its one {@link HttpCall}. Each message holds requests in the method's
- * encoding. Reading pauses while the service has not taken the earlier requests, and the connection closes with the call.
- * Confined to the connection's event loop.
+ * encoding. Reading pauses while the service has not taken the earlier requests, and the connection closes with the
+ * call. Confined to the connection's event loop.
  */
 final class WebSocketCall implements WebSocketSession.Receiver {
     private static final ByteProcessor SKIP_WHITESPACE = octet -> octet >= 0 && octet <= ' ';

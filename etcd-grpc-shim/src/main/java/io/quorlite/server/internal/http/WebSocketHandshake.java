@@ -91,8 +91,8 @@ final class WebSocketHandshake {
     }
 
     /**
-     * Returns the headers for the call. A browser cannot set {@code Authorization} on a WebSocket, so the token may also
-     * be in the cookie {@code token}, which takes precedence, or in the subprotocol list {@code Bearer, TOKEN}.
+     * Returns the headers for the call. A browser cannot set {@code Authorization} on a WebSocket, so the token may
+     * also be in the cookie {@code token}, which takes precedence, or in the subprotocol list {@code Bearer, TOKEN}.
      */
     static HttpHeaders callHeaders(HttpHeaders request) {
         HttpHeaders headers = request.copy();

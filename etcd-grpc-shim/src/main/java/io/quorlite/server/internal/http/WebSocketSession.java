@@ -22,8 +22,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * A connection that was upgraded to a WebSocket. The session handles control frames and the closing handshake, and passes
- * messages to a {@link Receiver}. Confined to the connection's event loop, except for {@link #isOpen} and {@link #send}.
+ * A connection that was upgraded to a WebSocket. The session handles control frames and the closing handshake, and
+ * passes messages to a {@link Receiver}. Confined to the connection's event loop, except for {@link #isOpen} and
+ * {@link #send}.
  */
 public final class WebSocketSession {
     /** How long the client has to complete the closing handshake before it is disconnected. */
@@ -109,7 +110,8 @@ public final class WebSocketSession {
     /**
      * Sends one text message, without blocking. A client that stops reading is disconnected.
      *
-     * @return completes, normally on the event loop, after the socket has taken the message or the connection has closed
+     * @return completes, normally on the event loop, after the socket has taken the message or the connection has
+     *     closed
      */
     public CompletableFuture<Void> send(List<ByteBuffer> parts) {
         CompletableFuture<Void> sent = new CompletableFuture<>();

@@ -68,8 +68,8 @@ final class WebSocketWriter implements CallOutput {
     }
 
     /**
-     * Responds to a ping. While a pong is unsent, only the latest ping is remembered, so that a client that does not read
-     * cannot make pongs accumulate.
+     * Responds to a ping. While a pong is unsent, only the latest ping is remembered, so that a client that does not
+     * read cannot make pongs accumulate.
      */
     void pong(ByteBuf ping) {
         nextPong = Unpooled.copiedBuffer(ping);

@@ -15,8 +15,8 @@ final class Base64LineBreaks {
     private Base64LineBreaks() {}
 
     /**
-     * Edits {@code json}, a message of {@code type}, in place. Values of the wrong type are left for the parser to reject.
-     * Gson's nesting limit bounds the recursion.
+     * Edits {@code json}, a message of {@code type}, in place. Values of the wrong type are left for the parser to
+     * reject. Gson's nesting limit bounds the recursion.
      */
     static void remove(Descriptor type, JsonElement json) {
         if (!(json instanceof JsonObject message)) {

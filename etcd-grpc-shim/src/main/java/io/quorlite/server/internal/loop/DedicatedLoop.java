@@ -51,9 +51,7 @@ public final class DedicatedLoop extends BorrowingEventLoop {
         return call == null && !ownerExpired;
     }
 
-    /**
-     * Starts a thread that takes over the loop. Returns false if the operating system cannot create another thread.
-     */
+    /** Starts a thread that takes over the loop. Returns false if the operating system cannot create another thread. */
     boolean startThread() {
         try {
             threads.newThread(this::serve).start();

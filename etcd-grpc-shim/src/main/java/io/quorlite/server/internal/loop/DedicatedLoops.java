@@ -34,7 +34,9 @@ public final class DedicatedLoops implements AutoCloseable {
     /** The file descriptors that one loop uses: an epoll instance, an eventfd and a timerfd. */
     private static final int DESCRIPTORS_PER_LOOP = 3;
 
-    /** The descriptors that neither client connections nor loops may use. Covers the reserve in {@code ClientLimits}. */
+    /**
+     * The descriptors that neither client connections nor loops may use. Covers the reserve in {@code ClientLimits}.
+     */
     private static final int DESCRIPTORS_RESERVED = 256;
 
     /**
@@ -51,7 +53,10 @@ public final class DedicatedLoops implements AutoCloseable {
 
     private static final int EVENTS_MAX = 4;
 
-    /** False if an application's gRPC has Netty 4.1. {@link DedicatedLoop} cannot be loaded then, and all connections use the shared loops. */
+    /**
+     * False if an application's gRPC has Netty 4.1. {@link DedicatedLoop} cannot be loaded then, and all connections
+     * use the shared loops.
+     */
     private static final boolean SUPPORTED = Channel.class.getResource("IoEventLoop.class") != null;
 
     private final int loopsMax;
@@ -139,7 +144,9 @@ public final class DedicatedLoops implements AutoCloseable {
         loop.abort();
     }
 
-    /** Offers a blocking call to a connection's event loop; see {@link DedicatedLoop#offer}. A shared loop accepts none. */
+    /**
+     * Offers a blocking call to a connection's event loop; see {@link DedicatedLoop#offer}. A shared loop accepts none.
+     */
     public static boolean offer(Executor loop, Runnable call) {
         return SUPPORTED && loop instanceof DedicatedLoop own && own.offer(call);
     }

@@ -13,7 +13,10 @@ import io.quorlite.jdbc.session.internal.ChangePoll;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import java.nio.charset.StandardCharsets;
 
-/** A session that checks its client's permissions at every call, so that a revocation also affects open sessions. It also reports the calls to the client's observer. */
+/**
+ * A session that checks its client's permissions at every call, so that a revocation also affects open sessions. It
+ * also reports the calls to the client's observer.
+ */
 public final class AuthorizedSession implements Session {
     private static final Request COMMIT = Request.of("COMMIT");
 
@@ -34,7 +37,10 @@ public final class AuthorizedSession implements Session {
         this.observer = observer;
     }
 
-    /** Returns a view of the databases that enforces a client's permissions. Creating a database needs write access to it. */
+    /**
+     * Returns a view of the databases that enforces a client's permissions. Creating a database needs write access to
+     * it.
+     */
     public static SessionHost.Databases restrict(
             SessionHost.Databases all, SqlPermissions permissions, SqlObserver observer) {
         return (name, create) -> {

@@ -10,6 +10,9 @@ public interface SqlPermissions {
 
     Level on(String database);
 
-    /** Throws an unchecked exception if the client's connection should be closed, because the client has lost all access. */
+    /**
+     * Throws an unchecked exception if the client's connection should be closed, because the client has lost all
+     * access.
+     */
     default void requireAny() {}
 }

@@ -200,7 +200,9 @@ class GrpcServerTest {
                 .hasMessageStartingWith("two service families register the HTTP path /sql");
     }
 
-    /** HTTP/1.1 connections never complete gRPC's handshake. {@code LongConnectionsIT} waits out the real two minutes. */
+    /**
+     * HTTP/1.1 connections never complete gRPC's handshake. {@code LongConnectionsIT} waits out the real two minutes.
+     */
     @Test
     void disablesTheHandshakeTimeoutOfGrpc() {
         assertThat(server)

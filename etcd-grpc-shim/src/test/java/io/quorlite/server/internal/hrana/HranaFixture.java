@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A base class with a server that has the database {@code app} and its table {@code t}. In JSON, tests write a backtick for a double quote. */
+/**
+ * A base class with a server that has the database {@code app} and its table {@code t}. In JSON, tests write a backtick
+ * for a double quote.
+ */
 @Timeout(120)
 abstract class HranaFixture {
     static final HttpClient HTTP =
@@ -97,7 +100,9 @@ abstract class HranaFixture {
                             "{\"baton\":" + baton + "," + fields.replace('`', '"') + "}"));
         }
 
-        /** Sends a pipeline. Returns each request's response or error code, or else the HTTP status with its error code. */
+        /**
+         * Sends a pipeline. Returns each request's response or error code, or else the HTTP status with its error code.
+         */
         List<Object> send(String... requests) throws Exception {
             HttpResponse<String> response = HTTP.send(
                     request("v3/pipeline", "`requests`:" + Arrays.toString(requests))
@@ -116,7 +121,10 @@ abstract class HranaFixture {
                     .toList();
         }
 
-        /** Runs statements in one pipeline. Returns each one's error code, or its first column's values separated by commas. */
+        /**
+         * Runs statements in one pipeline. Returns each one's error code, or its first column's values separated by
+         * commas.
+         */
         List<String> run(String... statements) throws Exception {
             return send(Arrays.stream(statements)
                             .map(sql -> "{`type`:`execute`," + statement(sql) + "}")

@@ -9,8 +9,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The events of every revision, merged from the watches on all keys, and the state of the keys after each revision. Covers revision 1,
- * the empty store, up to {@link #knownTo}. Immutable.
+ * The events of every revision, merged from the watches on all keys, and the state of the keys after each revision.
+ * Covers revision 1, the empty store, up to {@link #knownTo}. Immutable.
  */
 final class RevisionLog {
     /** The revision of an empty store, which has no events. */
@@ -21,8 +21,8 @@ final class RevisionLog {
     /** The key space at each revision, indexed by {@code revision - FIRST}. */
     private final List<KeyTree> states;
     /**
-     * For each revision, the index of the history line at which a watch first reported it. Indexed by
-     * {@code revision - FIRST}.
+     * For each revision, the index of the history line at which a watch first reported it. Indexed by {@code revision -
+     * FIRST}.
      */
     private final List<Integer> firstReportedLines;
 

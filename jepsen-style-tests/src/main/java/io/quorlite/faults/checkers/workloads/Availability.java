@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * other checkers it observes a run as it happens, because the history does not say which nodes a fault spares.
  *
  * <p>A node is <em>sound</em> if no active fault impairs it, and it has served a write since the last fault that did.
- * While the sound nodes are a quorum, each of them is <em>due</em>. Every start or end of a fault may cause an election,
- * so it restarts the time limits. Thread-safe.
+ * While the sound nodes are a quorum, each of them is <em>due</em>. Every start or end of a fault may cause an
+ * election, so it restarts the time limits. Thread-safe.
  */
 public final class Availability {
     /** The longest time for which a due node may serve no write, or may be reported as unhealthy. */
@@ -91,8 +91,8 @@ public final class Availability {
     }
 
     /**
-     * Requires the nodes that the latest fault impairs to serve a write within {@code limit}. Has no effect if the limit
-     * is null, or if another fault is active or begins.
+     * Requires the nodes that the latest fault impairs to serve a write within {@code limit}. Has no effect if the
+     * limit is null, or if another fault is active or begins.
      */
     public synchronized void expectCatchUp(@Nullable Duration limit) {
         if (limit != null && faults.size() == 1) {
@@ -141,7 +141,10 @@ public final class Availability {
         }
     }
 
-    /** Returns whether every due or catching-up node has served a write since the last change, or has exceeded its limit. */
+    /**
+     * Returns whether every due or catching-up node has served a write since the last change, or has exceeded its
+     * limit.
+     */
     public synchronized boolean isDecided() {
         if (!catchingUp.isEmpty() && now() <= catchUpNanos) {
             return false;
@@ -183,7 +186,10 @@ public final class Availability {
                 statuses.verdict(claims.size() + " responses"));
     }
 
-    /** Returns whether the harness may have stopped a node before that node could serve the write that the claim promises. */
+    /**
+     * Returns whether the harness may have stopped a node before that node could serve the write that the claim
+     * promises.
+     */
     private boolean isDisturbed(Claim claim) {
         return acting.subMap(acting.floorKey(claim.nanos()), claim.nanos() + PROMISED_WRITE.toNanos())
                 .containsValue(true);

@@ -16,12 +16,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A check of what SQL clients saw of the orders: generated keys, constraint errors, and rows, also in transactions that rolled back. Each order has one insert, and is never
- * deleted. Therefore:
+ * A check of what SQL clients saw of the orders: generated keys, constraint errors, and rows, also in transactions that
+ * rolled back. Each order has one insert, and is never deleted. Therefore:
  *
  * <ul>
  *   <li>A client finds an order only after its insert has begun, and only if that insert did not fail.
- *   <li>After one client has found an order, no later confirmed read misses it. An acknowledged insert counts as finding the order.
+ *   <li>After one client has found an order, no later confirmed read misses it. An acknowledged insert counts as
+ *       finding the order.
  *   <li>All clients see the same key for an order, including the client that received it as a generated key.
  * </ul>
  */

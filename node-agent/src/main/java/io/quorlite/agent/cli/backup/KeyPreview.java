@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that a restore would create, change and delete, per Kubernetes resource. For a whole restore the comparison
- * is only informative: if it fails, the preview says why, and the restore continues. The components are fields of the JSON result.
+ * is only informative: if it fails, the preview says why, and the restore continues. The components are fields of the
+ * JSON result.
  *
  * @param keyChanges null if the comparison was skipped or failed
  * @param keyChangesError null unless the comparison failed
@@ -48,7 +49,9 @@ record KeyPreview(
         return new KeyPreview(summary, null);
     }
 
-    /** Compares a backup with a stopped node's data, if the user will see the result before the restore. Never throws. */
+    /**
+     * Compares a backup with a stopped node's data, if the user will see the result before the restore. Never throws.
+     */
     static KeyPreview ofStopped(AgentCommand command, DataFolder folder, Path backup, boolean dryRun) {
         if (!folder.hasData()) {
             return dryRun ? compare(command, backup, () -> null, true) : NONE;
@@ -56,7 +59,10 @@ record KeyPreview(
         return compare(command, backup, () -> KeyFiles.ofStopped(folder), dryRun);
     }
 
-    /** Compares a backup with a running cluster's keys, if the user will see the result before the restore. Never throws. */
+    /**
+     * Compares a backup with a running cluster's keys, if the user will see the result before the restore. Never
+     * throws.
+     */
     static KeyPreview ofRunning(AgentCommand command, AdminClient node, Path backup, boolean dryRun) {
         return compare(command, backup, () -> new NodeKeys(node, "", command.timeout(PAGE_TIMEOUT)), dryRun);
     }

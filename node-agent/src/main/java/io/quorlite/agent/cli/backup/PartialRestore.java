@@ -91,7 +91,10 @@ final class PartialRestore {
 
     private boolean selected;
 
-    /** Rejects invalid options, and a node that is not running. Called before the backup is opened, which may be a long download. */
+    /**
+     * Rejects invalid options, and a node that is not running. Called before the backup is opened, which may be a long
+     * download.
+     */
     void validate(RestoreCommand command) {
         Predicate<String> typed = command.spec.commandLine().getParseResult()::hasMatchedOption;
         prefixes = typed.test("--prefix") ? prefixes : List.of();

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code certs}: shows and manages the cluster's certificates. Nodes renew the certificates in their own
- * directories automatically.
+ * {@code certs}: shows and manages the cluster's certificates. Nodes renew the certificates in their own directories
+ * automatically.
  */
 @Command(
         name = "certs",

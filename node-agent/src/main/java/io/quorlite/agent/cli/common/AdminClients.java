@@ -28,7 +28,10 @@ public final class AdminClients {
         return AdminClient.local(folder);
     }
 
-    /** Returns clients of other members' admin ports, which authenticate with the certificate of the node in {@code folder}. */
+    /**
+     * Returns clients of other members' admin ports, which authenticate with the certificate of the node in
+     * {@code folder}.
+     */
     public static Function<PeerAddress, AdminClient> asNode(DataFolder folder) {
         return address -> new AdminClient(new Endpoint.Remote(address), ClientCertificate.node(folder));
     }

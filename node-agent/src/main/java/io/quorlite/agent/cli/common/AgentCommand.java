@@ -67,12 +67,17 @@ public abstract class AgentCommand implements Callable<Integer> {
         return true;
     }
 
-    /** Returns a command line to suggest, which addresses the same node as this command; see {@link SuggestedCommands#of}. */
+    /**
+     * Returns a command line to suggest, which addresses the same node as this command; see
+     * {@link SuggestedCommands#of}.
+     */
     public String suggest(String command, String... arguments) {
         return SuggestedCommands.of(global, command, arguments);
     }
 
-    /** Adapts the commands in an error or a warning to the user's command line. For other output, use {@link #suggest}. */
+    /**
+     * Adapts the commands in an error or a warning to the user's command line. For other output, use {@link #suggest}.
+     */
     public String hint(String text) {
         return SuggestedCommands.withNodeOptions(text, global, false);
     }
@@ -93,7 +98,8 @@ public abstract class AgentCommand implements Callable<Integer> {
     /**
      * Returns whether standard output is a pipe whose reader has closed it. This is detected only after a write.
      *
-     * @throws io.quorlite.node.internal.support.error.AgentException if output failed for another reason, such as a full disk
+     * @throws io.quorlite.node.internal.support.error.AgentException if output failed for another reason, such as a
+     *     full disk
      */
     public final boolean isOutputClosed() {
         if (!out().checkError() && !System.out.checkError()) {

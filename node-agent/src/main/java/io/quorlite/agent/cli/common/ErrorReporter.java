@@ -15,8 +15,8 @@ public final class ErrorReporter {
     /**
      * Prints the failure and returns the exit code.
      *
-     * @param joining whether the failed command is {@code join}, in which case this host has no node yet that
-     *     suggested commands could address
+     * @param joining whether the failed command is {@code join}, in which case this host has no node yet that suggested
+     *     commands could address
      */
     public static int report(Exception failure, GlobalOptions options, boolean joining, PrintWriter err) {
         AgentException plain = StartErrors.translate(failure);

@@ -75,8 +75,8 @@ public final class ProgressLines implements ProgressListener {
     }
 
     /**
-     * Reports a transfer as {@link #inProgress} does, with its bytes, rate and remaining time. A terminal also gets a bar, and a pipe or
-     * file a percentage.
+     * Reports a transfer as {@link #inProgress} does, with its bytes, rate and remaining time. A terminal also gets a
+     * bar, and a pipe or file a percentage.
      */
     @Override
     public void transferring(String phase, String label, long bytes, long totalBytes) {
@@ -121,7 +121,9 @@ public final class ProgressLines implements ProgressListener {
         }
     }
 
-    /** Prints a result as {@link #result} does, with {@code "type":"result"} to distinguish it from the steps before it. */
+    /**
+     * Prints a result as {@link #result} does, with {@code "type":"result"} to distinguish it from the steps before it.
+     */
     public void lastStep(String kind, Record value) {
         result(kind, new Last("result"), value);
     }

@@ -10,7 +10,9 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Prints the progress of a download or a replay on standard error, because standard output is for the command's result. */
+/**
+ * Prints the progress of a download or a replay on standard error, because standard output is for the command's result.
+ */
 public final class SourceProgress implements BackupOpener.Listener {
     private final PrintWriter err;
     private final ProgressLines lines;

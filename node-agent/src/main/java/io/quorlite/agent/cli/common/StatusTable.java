@@ -91,7 +91,9 @@ public final class StatusTable {
         return age == null ? "" : "   last backup " + age + " ago";
     }
 
-    /** Returns a line with the times that the continuous backup can restore, or an empty string if that backup is off. */
+    /**
+     * Returns a line with the times that the continuous backup can restore, or an empty string if that backup is off.
+     */
     private static String continuousBackup(@Nullable ContinuousStatus backup) {
         if (backup == null) {
             return "";
@@ -146,8 +148,9 @@ public final class StatusTable {
     }
 
     /**
-     * Returns lines that name the leader domain and, in a cluster with an arbiter, the endpoints for clients. In both cases a line says which
-     * failures the cluster tolerates. Returns an empty string if the cluster has no leader preference.
+     * Returns lines that name the leader domain and, in a cluster with an arbiter, the endpoints for clients. In both
+     * cases a line says which failures the cluster tolerates. Returns an empty string if the cluster has no leader
+     * preference.
      */
     public static String leaderPreference(ClusterStatus status) {
         List<MemberStatus> members = status.members();

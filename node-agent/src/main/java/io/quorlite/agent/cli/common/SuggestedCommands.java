@@ -100,8 +100,8 @@ public final class SuggestedCommands {
      * and words from the command line stay unchanged. Commands that {@link Suggestion} marks for another host get only
      * the name. The caller must not pass stored data, such as values or rows.
      *
-     * @param joining whether the message comes from {@code join}; this host then has no node yet, so suggested
-     *     commands that query a node are meant for other hosts and are left unchanged
+     * @param joining whether the message comes from {@code join}; this host then has no node yet, so suggested commands
+     *     that query a node are meant for other hosts and are left unchanged
      */
     public static String withNodeOptions(String text, GlobalOptions options, boolean joining) {
         if (!text.contains(PROGRAM + " ")) {

@@ -7,7 +7,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
-/** Estimates a transfer's rate and remaining time from its recent progress, and formats them. Reads no clock. Not thread-safe. */
+/**
+ * Estimates a transfer's rate and remaining time from its recent progress, and formats them. Reads no clock. Not
+ * thread-safe.
+ */
 final class TransferMeter {
     /**
      * The width of the progress bar, in characters. At this width, the longest progress line of {@code join} fits into

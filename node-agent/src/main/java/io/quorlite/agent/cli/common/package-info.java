@@ -1,6 +1,4 @@
-/**
- * The code that commands share: global options, admin API clients, confirmations, progress lines and error reports.
- */
+/** The code that commands share: global options, admin API clients, confirmations, progress lines and error reports. */
 @NullMarked
 package io.quorlite.agent.cli.common;
 

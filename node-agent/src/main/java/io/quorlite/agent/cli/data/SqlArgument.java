@@ -16,7 +16,10 @@ final class SqlArgument {
 
     private SqlArgument() {}
 
-    /** Throws if {@code sql} contains U+FFFD, unless the file {@code commandLine} shows that the user passed that character. */
+    /**
+     * Throws if {@code sql} contains U+FFFD, unless the file {@code commandLine} shows that the user passed that
+     * character.
+     */
     static void requireIntact(String sql, Path commandLine) {
         if (sql.indexOf('\ufffd') >= 0 && !wasPassed(sql, commandLine)) {
             throw new AgentException(

@@ -93,7 +93,9 @@ record CommandSyntax(CommandSpec command) {
         return names.stream().map(command::findOption).filter(Objects::nonNull).toList();
     }
 
-    /** Sorts the visible options by name, because the model's order comes from reflection and may differ between JVMs. */
+    /**
+     * Sorts the visible options by name, because the model's order comes from reflection and may differ between JVMs.
+     */
     private static List<OptionSpec> sorted(Stream<OptionSpec> options) {
         return options.filter(option -> !option.hidden())
                 .sorted(Comparator.comparing(OptionSpec::longestName))

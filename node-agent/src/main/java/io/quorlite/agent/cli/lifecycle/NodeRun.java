@@ -143,7 +143,10 @@ public record NodeRun(
         }
     }
 
-    /** Waits for an address that this host does not have yet, as after a site's power cut. If the wait expires, the start fails and the service manager repeats it. */
+    /**
+     * Waits for an address that this host does not have yet, as after a site's power cut. If the wait expires, the
+     * start fails and the service manager repeats it.
+     */
     private static void awaitAddress(String host, @Nullable PrintWriter warnings) throws InterruptedException {
         Port any = new Port("", new PeerAddress(host, 0));
         for (int second = 0;

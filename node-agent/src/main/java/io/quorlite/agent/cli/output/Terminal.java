@@ -15,7 +15,10 @@ public final class Terminal {
         return System.console() != null && canRedraw();
     }
 
-    /** Returns whether standard output is a terminal on which a line can be updated in place, even if input is redirected. */
+    /**
+     * Returns whether standard output is a terminal on which a line can be updated in place, even if input is
+     * redirected.
+     */
     public static boolean canRedraw() {
         return isOutputTerminal() && !"dumb".equals(System.getenv("TERM"));
     }

@@ -112,8 +112,8 @@ public record StoppedReplica(DataFolder folder, LogPosition position) {
     }
 
     /**
-     * Refuses the recovery if a member whose status request failed may still be running: it responded with an
-     * error, for example about an expired certificate, or its Raft port accepts connections.
+     * Refuses the recovery if a member whose status request failed may still be running: it responded with an error,
+     * for example about an expired certificate, or its Raft port accepts connections.
      */
     private static void requireDown(Member member, AgentException error) {
         if (error.exitCode() != ExitCode.UNREACHABLE || Peers.acceptsConnections(member.peerAddress(), CALL_MILLIS)) {

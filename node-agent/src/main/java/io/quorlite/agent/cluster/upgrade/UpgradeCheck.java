@@ -25,7 +25,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The pre-upgrade checks, which report what an upgrade would do and what would block it. The checks use facts that were collected before. */
+/**
+ * The pre-upgrade checks, which report what an upgrade would do and what would block it. The checks use facts that were
+ * collected before.
+ */
 public final class UpgradeCheck {
     /** The name of the {@link Finding} that reports whether the cluster can be upgraded to this binary's version. */
     public static final String VERSIONS = "versions";

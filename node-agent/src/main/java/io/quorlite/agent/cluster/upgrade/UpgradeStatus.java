@@ -77,7 +77,10 @@ public record UpgradeStatus(State state, String text, String next) {
         return new UpgradeStatus(State.DONE, "All nodes run version " + goal + ". There is nothing to do.", "");
     }
 
-    /** Returns a notice of what finalization means for the cluster's SQL databases, or nothing if it does not affect them. */
+    /**
+     * Returns a notice of what finalization means for the cluster's SQL databases, or nothing if it does not affect
+     * them.
+     */
     public static Optional<String> sqlNotice(ClusterStatus status) {
         List<DatabaseSummary> databases = status.databases();
         if (databases == null || databases.isEmpty() || Feature.PAGE_REPLICATION.isIn(Readiness.version(status))) {

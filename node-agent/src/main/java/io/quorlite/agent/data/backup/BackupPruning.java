@@ -27,10 +27,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the backups that are older than each cluster's newest {@code keep} intact backups. Unlike the scheduler, which trusts the backup
- * that it has just written, this verifies every backup that it keeps.
+ * Deletes the backups that are older than each cluster's newest {@code keep} intact backups. Unlike the scheduler,
+ * which trusts the backup that it has just written, this verifies every backup that it keeps.
  *
- * @param passphrases returns the passphrase of the encrypted backup at a location; null to count encrypted backups as intact
+ * @param passphrases returns the passphrase of the encrypted backup at a location; null to count encrypted backups as
+ *     intact
  * @param skipped called with the name of each file that is neither counted nor deleted, and the reason
  */
 public record BackupPruning(

@@ -41,7 +41,10 @@ public interface KeyVersions extends AutoCloseable {
      */
     void keys(long revision, Visitor visitor) throws IOException;
 
-    /** Visits the newest keys. A running node's keys may be from different revisions, so a compaction does not interfere. */
+    /**
+     * Visits the newest keys. A running node's keys may be from different revisions, so a compaction does not
+     * interfere.
+     */
     default void latest(Visitor visitor) throws IOException {
         keys(extent().revision(), visitor);
     }

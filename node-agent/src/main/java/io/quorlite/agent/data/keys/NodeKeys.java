@@ -43,7 +43,9 @@ public final class NodeKeys implements KeyVersions {
         return new Extent(page.revision(), Math.max(0, page.compacted()));
     }
 
-    /** Opens a reader of the keys as of a revision. With 0, each page has the newest keys, so no compaction interferes. */
+    /**
+     * Opens a reader of the keys as of a revision. With 0, each page has the newest keys, so no compaction interferes.
+     */
     public KeyReader read(long revision) {
         return new KeyReader() {
             private Iterator<KeyValue> rows = Collections.emptyIterator();

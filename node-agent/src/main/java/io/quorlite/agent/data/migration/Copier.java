@@ -107,7 +107,9 @@ public final class Copier {
         return true;
     }
 
-    /** Grants the key's lease in the target, if it has one. Returns false if the lease expired after the key was listed. */
+    /**
+     * Grants the key's lease in the target, if it has one. Returns false if the lease expired after the key was listed.
+     */
     private boolean grantLease(KeyValue wanted) {
         long seconds = wanted.lease() != 0 ? source.ttlSeconds(wanted.lease()) : 0;
         if (seconds > 0) {

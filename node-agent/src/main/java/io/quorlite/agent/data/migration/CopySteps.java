@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that the {@code import} and {@code export} commands share: inspecting, copying and comparing keys.
- * An instance serves one copy.
+ * The steps that the {@code import} and {@code export} commands share: inspecting, copying and comparing keys. An
+ * instance serves one copy.
  */
 public final class CopySteps {
     private static final Duration CALL = Duration.ofSeconds(60);

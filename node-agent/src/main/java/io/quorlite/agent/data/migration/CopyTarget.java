@@ -224,8 +224,7 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Opens a reader of the target's keys in the copied range, excluding the marker key that flags an unfinished
-     * copy.
+     * Opens a reader of the target's keys in the copied range, excluding the marker key that flags an unfinished copy.
      */
     KeyReader entries() {
         Bytes marker = EtcdConnection.bytes(markerKey);

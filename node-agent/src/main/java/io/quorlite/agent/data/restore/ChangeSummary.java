@@ -26,7 +26,9 @@ public record ChangeSummary(
      */
     public record Group(String resource, String prefix, long created, long changed, long deleted) {}
 
-    /** Returns a group's name for a table. It includes the API server's prefix if the summary has several API servers. */
+    /**
+     * Returns a group's name for a table. It includes the API server's prefix if the summary has several API servers.
+     */
     public String label(Group group) {
         if (group.resource().isEmpty()) {
             return group.prefix().isEmpty() ? "(other keys)" : group.prefix() + "*";

@@ -20,7 +20,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The SQL databases that a partial restore creates, replaces or drops, with private copies of their files. Not thread-safe. */
+/**
+ * The SQL databases that a partial restore creates, replaces or drops, with private copies of their files. Not
+ * thread-safe.
+ */
 public final class DatabasePlan implements AutoCloseable {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 

@@ -70,8 +70,8 @@ public final class NodeHeap {
     }
 
     /**
-     * Parses a heap size such as {@code 2g} into bytes, as the launcher script does. Returns the default for
-     * null or invalid text; the launcher script reports an invalid size when the node starts.
+     * Parses a heap size such as {@code 2g} into bytes, as the launcher script does. Returns the default for null or
+     * invalid text; the launcher script reports an invalid size when the node starts.
      */
     private static long bytes(@Nullable String text) {
         Matcher size = SIZE.matcher(text == null ? "" : text);

@@ -29,8 +29,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * The steps of a partial restore: plan it from a backup or an undo file, save the data that it replaces, and write.
- * Not thread-safe.
+ * The steps of a partial restore: plan it from a backup or an undo file, save the data that it replaces, and write. Not
+ * thread-safe.
  */
 public final class PartialRestorer implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);

@@ -62,8 +62,8 @@ public final class RecoveryTimeParser {
     }
 
     /**
-     * Parses a time in the past: a date and a time, a time of today or yesterday, the output of {@code date}, seconds since
-     * the epoch after {@code @}, or a duration as in {@code -10m} and {@code 10 minutes ago}.
+     * Parses a time in the past: a date and a time, a time of today or yesterday, the output of {@code date}, seconds
+     * since the epoch after {@code @}, or a duration as in {@code -10m} and {@code 10 minutes ago}.
      *
      * @param hostZone the zone of a time that names none
      * @throws AgentException if the text is malformed, ambiguous or in the future

@@ -44,8 +44,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A restore that uploads a backup to a running cluster, whose members all load it without a restart. The cluster
- * keeps its own policy and settings; with another cluster's data, it also gets those that it lacks. Not thread-safe.
+ * A restore that uploads a backup to a running cluster, whose members all load it without a restart. The cluster keeps
+ * its own policy and settings; with another cluster's data, it also gets those that it lacks. Not thread-safe.
  */
 public final class RunningRestore implements RecoverySequence.Way {
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);

@@ -19,7 +19,9 @@ public record UndoBackup(String file, String text) {
     private static final long POLL_MILLIS = 100;
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Waits until the node has written the backup. Reports a failure as text, because the restore itself has succeeded. */
+    /**
+     * Waits until the node has written the backup. Reports a failure as text, because the restore itself has succeeded.
+     */
     public static UndoBackup await(AdminClient node, long revision, Duration limit, ProgressListener progress)
             throws InterruptedException {
         long start = System.nanoTime();

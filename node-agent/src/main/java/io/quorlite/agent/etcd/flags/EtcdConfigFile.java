@@ -67,7 +67,10 @@ final class EtcdConfigFile {
         return reader.values;
     }
 
-    /** Returns the entries by lower-case name, with those of the merge key {@code <<} that the mapping does not override. */
+    /**
+     * Returns the entries by lower-case name, with those of the merge key {@code <<} that the mapping does not
+     * override.
+     */
     private Map<String, @Nullable Object> merged(Map<?, ?> mapping, int depth) {
         Map<String, @Nullable Object> entries = new LinkedHashMap<>();
         mapping.forEach((name, value) -> entries.put(lowerCase(name), value));

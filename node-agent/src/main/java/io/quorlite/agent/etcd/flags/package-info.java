@@ -1,6 +1,4 @@
-/**
- * etcd's flags, and their sources: the command line, the environment and the configuration file.
- */
+/** etcd's flags, and their sources: the command line, the environment and the configuration file. */
 @NullMarked
 package io.quorlite.agent.etcd.flags;
 

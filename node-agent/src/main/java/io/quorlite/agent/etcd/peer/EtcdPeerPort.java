@@ -65,7 +65,8 @@ public final class EtcdPeerPort implements PeerPort {
     }
 
     /**
-     * Makes connections follow the scheme in the member list, so that members can move to TLS one at a time. A member with TLS dials without it only if the member list says so.
+     * Makes connections follow the scheme in the member list, so that members can move to TLS one at a time. A member
+     * with TLS dials without it only if the member list says so.
      *
      * @param certificates the certificates for dialing if this port is plaintext
      */

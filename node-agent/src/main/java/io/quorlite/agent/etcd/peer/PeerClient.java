@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes blocking HTTP requests to another member's peer port. It uses a plain socket, because the JDK's
- * HTTP clients either have no timeout for a stalled body or do not report a truncated one. Thread-safe.
+ * Makes blocking HTTP requests to another member's peer port. It uses a plain socket, because the JDK's HTTP clients
+ * either have no timeout for a stalled body or do not report a truncated one. Thread-safe.
  */
 public final class PeerClient {
     private static final int CONNECT_MILLIS = 2_000;

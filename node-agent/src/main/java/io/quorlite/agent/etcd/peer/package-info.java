@@ -1,5 +1,6 @@
 /**
- * The peer port of the {@code etcd} command: its TLS, and the HTTP requests that members exchange before they share a Raft group.
+ * The peer port of the {@code etcd} command: its TLS, and the HTTP requests that members exchange before they share a
+ * Raft group.
  */
 @NullMarked
 package io.quorlite.agent.etcd.peer;

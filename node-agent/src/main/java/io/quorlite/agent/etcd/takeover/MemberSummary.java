@@ -42,8 +42,8 @@ record MemberSummary(EtcdLog log, EtcdContents data, List<EtcdMember> members) {
     }
 
     /**
-     * Returns whether {@code etcdutl snapshot restore} wrote the files, and etcd has not run on them. Such a log ends at
-     * a snapshot in term 1. A new member that never had a leader is also in term 1, but has no snapshot.
+     * Returns whether {@code etcdutl snapshot restore} wrote the files, and etcd has not run on them. Such a log ends
+     * at a snapshot in term 1. A new member that never had a leader is also in term 1, but has no snapshot.
      */
     boolean isFreshlyRestored() {
         return log.term() == 1 && log.baseIndex() > 0 && log.baseIndex() == log.lastIndex();

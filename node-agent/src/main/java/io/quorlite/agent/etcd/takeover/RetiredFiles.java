@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Moves etcd's files out of etcd's reach after a takeover, and back. They go to {@code etcd-before-takeover} in the data
- * directory. Files in a {@code --wal-dir} or on another file system go to a subdirectory of that name where they are.
+ * Moves etcd's files out of etcd's reach after a takeover, and back. They go to {@code etcd-before-takeover} in the
+ * data directory. Files in a {@code --wal-dir} or on another file system go to a subdirectory of that name where they
+ * are.
  *
  * <p>The database leaves first and returns last, so etcd finds either all of its files or the {@link Placeholder}. Both
  * moves can be repeated after a crash. The caller holds the data directory's lock.

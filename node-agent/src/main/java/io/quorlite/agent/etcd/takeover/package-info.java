@@ -1,7 +1,7 @@
 /**
  * Takes over the data directory of a stopped etcd before the datastore opens. Start with
- * {@link io.quorlite.agent.etcd.takeover.Takeover}. etcd's files are only read until the
- * takeover has committed, and are then <em>retired</em>: moved to a place where etcd does not find them.
+ * {@link io.quorlite.agent.etcd.takeover.Takeover}. etcd's files are only read until the takeover has committed, and
+ * are then <em>retired</em>: moved to a place where etcd does not find them.
  *
  * <p>A <em>participant</em> is a voter that has run in the etcd cluster. The <em>source</em> is the participant whose
  * database has applied the most entries. Every participant goes through these steps:
@@ -13,8 +13,8 @@
  *   <li>After all participants are prepared for the same plan, it stores its identity. It has now <em>started</em>.
  * </ol>
  *
- * <p>Until the last step a member has neither voted nor served, so it can discard its work after a crash. A learner,
- * or a member that has never run, starts empty after a participant has started, and receives a Raft snapshot.
+ * <p>Until the last step a member has neither voted nor served, so it can discard its work after a crash. A learner, or
+ * a member that has never run, starts empty after a participant has started, and receives a Raft snapshot.
  */
 @NullMarked
 package io.quorlite.agent.etcd.takeover;

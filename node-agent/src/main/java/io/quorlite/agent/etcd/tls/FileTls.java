@@ -134,7 +134,10 @@ public final class FileTls {
                 .orElseThrow();
     }
 
-    /** Verifies this member's certificates as a peer with the same flags would, if it reaches this member at {@code host}. */
+    /**
+     * Verifies this member's certificates as a peer with the same flags would, if it reaches this member at
+     * {@code host}.
+     */
     public void verifyOwn(String host) throws CertificateException {
         new Verifier(host).checkServerTrusted(chain(own), "");
         if (trusted != null) {
@@ -146,7 +149,9 @@ public final class FileTls {
         return keys.get().credentials().orElseThrow().chain().toArray(X509Certificate[]::new);
     }
 
-    /** Verifies the other side of one connection. The JDK would add its own checks to a plain {@code X509TrustManager}. */
+    /**
+     * Verifies the other side of one connection. The JDK would add its own checks to a plain {@code X509TrustManager}.
+     */
     private final class Verifier extends X509ExtendedTrustManager {
         private final @Nullable String serverHost;
 

@@ -74,7 +74,10 @@ final class LenientCertificates extends CertificateFactorySpi {
         Security.insertProviderAt(new Registration(), 1);
     }
 
-    /** Builds a certification path with the JDK, or with Bouncy Castle if Bouncy Castle parsed any certificate of the chain. */
+    /**
+     * Builds a certification path with the JDK, or with Bouncy Castle if Bouncy Castle parsed any certificate of the
+     * chain.
+     */
     static void buildPath(X509Certificate[] chain, PKIXBuilderParameters parameters) throws GeneralSecurityException {
         if (Stream.of(chain).noneMatch(each -> each.getClass().getName().startsWith("org.bouncycastle."))) {
             CertPathBuilder.getInstance("PKIX").build(parameters);

@@ -30,7 +30,9 @@ record ReverseNames(Path hostsFile, String servers) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReverseNames.class);
 
-    /** Returns the names in the hosts file or, if it has none, in DNS, in lower case. Blocks for a few seconds at most. */
+    /**
+     * Returns the names in the hosts file or, if it has none, in DNS, in lower case. Blocks for a few seconds at most.
+     */
     List<String> of(InetAddress address) {
         try {
             List<String> names = inHostsFile(address);

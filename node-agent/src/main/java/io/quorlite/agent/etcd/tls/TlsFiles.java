@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own the certificate that this member presents as a server
  * @param dialing the certificate that this member presents when it connects to a peer
- * @param trustedCa the CAs that sign the other side's certificates. If set, every client must present a certificate.
- *     If null, clients present none, and servers are verified with the system's CAs
+ * @param trustedCa the CAs that sign the other side's certificates. If set, every client must present a certificate. If
+ *     null, clients present none, and servers are verified with the system's CAs
  * @param revocations a certificate revocation list, or null
  * @param allowedCommonNames if not empty, the other side's certificate must have one of these common names
  * @param allowedHosts if not empty, the other side's certificate must be valid for one of these hosts

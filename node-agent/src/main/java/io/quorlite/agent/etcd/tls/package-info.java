@@ -1,6 +1,4 @@
-/**
- * TLS with certificates from files that the launcher manages, verified by etcd's rules.
- */
+/** TLS with certificates from files that the launcher manages, verified by etcd's rules. */
 @NullMarked
 package io.quorlite.agent.etcd.tls;
 

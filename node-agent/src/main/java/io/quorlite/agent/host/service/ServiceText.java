@@ -64,8 +64,8 @@ final class ServiceText {
     }
 
     /**
-     * Returns the systemd unit or OpenRC script {@code text} with the environment variables and the
-     * {@code node-agent run} options copied from the previous unit or script, {@code former}.
+     * Returns the systemd unit or OpenRC script {@code text} with the environment variables and the {@code node-agent
+     * run} options copied from the previous unit or script, {@code former}.
      */
     static String withSettingsOf(boolean systemd, String text, String former) {
         if (!systemd) {

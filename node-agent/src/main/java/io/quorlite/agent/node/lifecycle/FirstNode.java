@@ -40,7 +40,8 @@ public final class FirstNode {
     }
 
     /**
-     * Writes the node's files, starts the node and waits until it serves requests. A failure other than a timeout removes the new files.
+     * Writes the node's files, starts the node and waits until it serves requests. A failure other than a timeout
+     * removes the new files.
      *
      * @param caCertificate the user's own CA, with {@code caKey}; both are null if the node is to create a CA
      */

@@ -221,8 +221,8 @@ public final class JoiningNode {
     }
 
     /**
-     * Rolls back a failed join and returns its error: removes the node from the cluster, stops it and moves its data aside. If the
-     * removal cannot be confirmed, the node may be a voter, so it keeps running with its data.
+     * Rolls back a failed join and returns its error: removes the node from the cluster, stops it and moves its data
+     * aside. If the removal cannot be confirmed, the node may be a voter, so it keeps running with its data.
      */
     private AgentException rollBack(@Nullable PeerAddress contact, String why)
             throws IOException, InterruptedException {

@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Stops a running node gracefully: through systemd or OpenRC if a service is installed for its data directory, and with a signal. */
+/**
+ * Stops a running node gracefully: through systemd or OpenRC if a service is installed for its data directory, and with
+ * a signal.
+ */
 public record NodeStop(DataFolder folder, ProcessHandle process) {
     /**
      * The timeout of the request that asks whether stopping this node would cost the cluster its quorum. It exceeds the

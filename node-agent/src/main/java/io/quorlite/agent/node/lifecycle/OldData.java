@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves a previous node's data aside for {@code join}, {@code reset} and
- * {@code restore}. The data is never deleted, and is moved only if the user requests it.
+ * Moves a previous node's data aside for {@code join}, {@code reset} and {@code restore}. The data is never deleted,
+ * and is moved only if the user requests it.
  */
 public final class OldData {
     private OldData() {}
@@ -30,7 +30,10 @@ public final class OldData {
         return planned == StartAction.REPLACE || (Files.exists(folder.root()) && !InPlaceMove.isNeeded(folder.root()));
     }
 
-    /** Moves the data directory aside, renames the directory {@code staging} to take its path, and returns the old data's new location. If renaming {@code staging} fails, the old directory is moved back. */
+    /**
+     * Moves the data directory aside, renames the directory {@code staging} to take its path, and returns the old
+     * data's new location. If renaming {@code staging} fails, the old directory is moved back.
+     */
     public static Path replace(DataFolder folder, DataFolder staging) throws IOException {
         return moveAside(folder, staging.root());
     }

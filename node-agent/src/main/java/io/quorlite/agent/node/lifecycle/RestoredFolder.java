@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a node's data directory from a backup. The new data is built in a staging directory,
- * which replaces the data directory only when complete. The old data is moved aside, not deleted.
+ * Builds a node's data directory from a backup. The new data is built in a staging directory, which replaces the data
+ * directory only when complete. The old data is moved aside, not deleted.
  */
 public final class RestoredFolder implements RestoreDestination {
 

@@ -133,8 +133,8 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
     }
 
     /**
-     * Applies the cluster-wide settings in {@code wanted} to the whole cluster, even if their values on this node
-     * are unchanged.
+     * Applies the cluster-wide settings in {@code wanted} to the whole cluster, even if their values on this node are
+     * unchanged.
      */
     private void share(Map<SettingKey, String> wanted, Map<SettingKey, String> states) {
         List<SettingKey> keys =

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 
 /**
  * Redacts anything that looks like a secret from the text files of a support bundle. Those files should contain no
- * secrets; this class guards against text that other software wrote to a log, such as a full command line. Also
- * removes the keys, user names and SQL that the slow request log and the warnings about a full or corrupt store contain.
+ * secrets; this class guards against text that other software wrote to a log, such as a full command line. Also removes
+ * the keys, user names and SQL that the slow request log and the warnings about a full or corrupt store contain.
  */
 final class Redaction {
     private static final String REDACTED = "[redacted]";

@@ -56,8 +56,9 @@ final class BareTrees implements AutoCloseable {
     }
 
     /**
-     * Writes the trees and the real schema to an empty file, in the page format of cluster databases. {@code VACUUM INTO}
-     * keeps all rowids, and appends the records of a tree with the default collation without decoding or comparing them.
+     * Writes the trees and the real schema to an empty file, in the page format of cluster databases. {@code VACUUM
+     * INTO} keeps all rowids, and appends the records of a tree with the default collation without decoding or
+     * comparing them.
      */
     void compactInto(Path target) throws SQLException {
         execute("PRAGMA page_size = " + DatabasePages.BYTES + "; PRAGMA auto_vacuum = INCREMENTAL");

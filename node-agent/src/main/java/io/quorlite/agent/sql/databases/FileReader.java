@@ -13,8 +13,9 @@ import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Takes a consistent copy of a SQLite file for {@code sql import}. Reading the original for the whole import would block
- * other applications' writes or checkpoints, and {@code VACUUM INTO} cannot share a read transaction with the comparison.
+ * Takes a consistent copy of a SQLite file for {@code sql import}. Reading the original for the whole import would
+ * block other applications' writes or checkpoints, and {@code VACUUM INTO} cannot share a read transaction with the
+ * comparison.
  */
 final class FileReader {
     private static final int BUSY_MILLIS = 10_000;

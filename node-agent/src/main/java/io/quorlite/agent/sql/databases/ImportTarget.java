@@ -45,7 +45,10 @@ final class ImportTarget implements AutoCloseable {
      */
     private static final int CHUNK_BYTES = 512 << 10;
 
-    /** The number of times that an interrupted upload restarts the retry timeout. A single attempt can take longer than that timeout. */
+    /**
+     * The number of times that an interrupted upload restarts the retry timeout. A single attempt can take longer than
+     * that timeout.
+     */
     private static final int TIMEOUT_RESTARTS_MAX = 10;
 
     private final DataSource database;
@@ -107,7 +110,9 @@ final class ImportTarget implements AutoCloseable {
                 failure -> String.valueOf(failure.getSQLState()).startsWith("23"));
     }
 
-    /** Runs a statement on the leader and rolls it back. Returns the statement's error message, or null if it succeeded. */
+    /**
+     * Runs a statement on the leader and rolls it back. Returns the statement's error message, or null if it succeeded.
+     */
     @Nullable String errorOf(String sql) throws SQLException {
         try {
             withRetries(
@@ -212,7 +217,8 @@ final class ImportTarget implements AutoCloseable {
     /**
      * Runs a database operation, retrying after connection errors and rollbacks for up to 60 seconds.
      *
-     * @param alreadyCommitted recognizes the error that the operation raises if an earlier attempt has already committed
+     * @param alreadyCommitted recognizes the error that the operation raises if an earlier attempt has already
+     *     committed
      */
     private void withRetries(Step step, ErrorMatcher alreadyCommitted) throws SQLException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);

@@ -186,7 +186,9 @@ public final class SqliteFile implements AutoCloseable {
         return number(DatabaseForeignKeys.IS_ON) == 1;
     }
 
-    /** Returns false if a foreign key may depend on the node's collations, or through a virtual column on its functions. */
+    /**
+     * Returns false if a foreign key may depend on the node's collations, or through a virtual column on its functions.
+     */
     boolean canCheckForeignKeys() throws SQLException {
         String virtualColumns = "SELECT count(*) FROM sqlite_schema tree, pragma_table_xinfo(tree.name)"
                 + " WHERE rootpage > 0 AND hidden = 2";
@@ -197,7 +199,10 @@ public final class SqliteFile implements AutoCloseable {
         return "UTF-8".equals(text("PRAGMA encoding"));
     }
 
-    /** Writes a compacted copy in the page format of cluster databases, and returns its path. The copy is deleted by {@link #close}. */
+    /**
+     * Writes a compacted copy in the page format of cluster databases, and returns its path. The copy is deleted by
+     * {@link #close}.
+     */
     Path compact() throws SQLException, IOException {
         long usedPages = number("PRAGMA page_count") - number("PRAGMA freelist_count");
         Path compacted = newCopy(usedPages * number("PRAGMA page_size"));

@@ -39,8 +39,8 @@ public final class Transfer implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
     /**
-     * The largest row that can be imported row by row, in bytes: version 0.2's size limit for an SQL transaction, minus a
-     * margin for overhead.
+     * The largest row that can be imported row by row, in bytes: version 0.2's size limit for an SQL transaction, minus
+     * a margin for overhead.
      */
     private static final int ROW_BYTES_MAX = 8_000_000;
 
@@ -132,7 +132,10 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    /** Uploads the file. Also checks its values, modules and foreign keys, because a leader of 0.5 or earlier leaves that to the client. */
+    /**
+     * Uploads the file. Also checks its values, modules and foreign keys, because a leader of 0.5 or earlier leaves
+     * that to the client.
+     */
     private void copyPages() throws SQLException, IOException {
         requireReadable();
         boolean enforced = source.enforcesForeignKeys();

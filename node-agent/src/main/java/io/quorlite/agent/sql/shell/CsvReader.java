@@ -53,7 +53,9 @@ final class CsvReader {
         return separator;
     }
 
-    /** Skips the rows that start in the next {@code count} lines. Returns the last of them, or null if there is none. */
+    /**
+     * Skips the rows that start in the next {@code count} lines. Returns the last of them, or null if there is none.
+     */
     @Nullable CsvRow skip(int count) throws IOException {
         CsvRow last = null;
         lenient = true;

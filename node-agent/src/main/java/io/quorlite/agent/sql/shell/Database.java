@@ -15,7 +15,10 @@ public interface Database extends AutoCloseable {
     /** Returns the current connection, which {@link #reconnect} replaces. */
     Connection connection();
 
-    /** Replaces a lost connection. Never creates the database. The default suits a local database, which cannot lose its connection. */
+    /**
+     * Replaces a lost connection. Never creates the database. The default suits a local database, which cannot lose its
+     * connection.
+     */
     default void reconnect() throws SQLException {}
 
     /**

@@ -37,7 +37,10 @@ public final class Shell {
     private static final int READ_DEPTH_MAX = 25;
     private static final long WATCH_POLL_MILLIS = 500;
 
-    /** The number of consecutive failures that end {@code .watch}. While the node loads a backup, each attempt takes several seconds. */
+    /**
+     * The number of consecutive failures that end {@code .watch}. While the node loads a backup, each attempt takes
+     * several seconds.
+     */
     private static final int WATCH_FAILURES_MAX = 60;
 
     private final Database database;
@@ -55,8 +58,8 @@ public final class Shell {
     /**
      * Creates an SQL shell.
      *
-     * @param outputClosed returns true if {@code out} is a pipe that its reader has closed; the shell then stops printing
-     *     rows
+     * @param outputClosed returns true if {@code out} is a pipe that its reader has closed; the shell then stops
+     *     printing rows
      */
     public Shell(Database database, PrintWriter out, ShellSettings settings, BooleanSupplier outputClosed) {
         this.database = database;
@@ -163,7 +166,10 @@ public final class Shell {
         return "";
     }
 
-    /** Repeats a query after each change. A restore or a snapshot ends the session, so this method then reconnects, unless the session had state. */
+    /**
+     * Repeats a query after each change. A restore or a snapshot ends the session, so this method then reconnects,
+     * unless the session had state.
+     */
     private void follow(ShellStatement query, Set<String> tables) throws SQLException, IOException {
         Session session = database.connection().unwrap(Session.class);
         boolean replaceable = !session.inTransaction() && !session.hasConnectionState();

@@ -24,12 +24,18 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The shell command {@code .dump}, which prints a database as an SQL script in the format of {@code sqlite3}. Not thread-safe. */
+/**
+ * The shell command {@code .dump}, which prints a database as an SQL script in the format of {@code sqlite3}. Not
+ * thread-safe.
+ */
 final class SqlDump {
     /** The number of rows between checks for a cancellation or a closed output pipe. */
     private static final int CHECK_ROWS = 1_000;
 
-    /** The most bytes of TEXT and BLOB values in one statement. In hex, they fit a node's limit of 1,000,000 bytes of SQL. */
+    /**
+     * The most bytes of TEXT and BLOB values in one statement. In hex, they fit a node's limit of 1,000,000 bytes of
+     * SQL.
+     */
     private static final int STATEMENT_VALUE_BYTES_MAX = 384 << 10;
 
     private static final List<String> ROWID_NAMES = List.of("rowid", "_rowid_", "oid");
@@ -170,7 +176,9 @@ final class SqlDump {
         }
     }
 
-    /** Returns the selected objects, tables first. A table's indexes, triggers and shadow tables are selected with it. */
+    /**
+     * Returns the selected objects, tables first. A table's indexes, triggers and shadow tables are selected with it.
+     */
     private List<SchemaEntry> entries(List<String> patterns) throws SQLException {
         List<SchemaEntry> entries = new ArrayList<>();
         try (Statement statement = connection.createStatement();
@@ -208,7 +216,10 @@ final class SqlDump {
         return selected;
     }
 
-    /** Returns the name by which SQL reaches a table's implicit rowid; null if there is none, or if a column holds the rowid. */
+    /**
+     * Returns the name by which SQL reaches a table's implicit rowid; null if there is none, or if a column holds the
+     * rowid.
+     */
     private @Nullable String implicitRowid(String table) throws SQLException {
         boolean implicit = !column("""
                 SELECT 1 FROM pragma_table_list WHERE schema = 'main' AND name = %1$s AND NOT wr
@@ -221,7 +232,10 @@ final class SqlDump {
                 .orElse(null);
     }
 
-    /** Prints a table's rows. Virtual tables refer to rowids, so a row has its rowid unless SQLite would assign the same. */
+    /**
+     * Prints a table's rows. Virtual tables refer to rowids, so a row has its rowid unless SQLite would assign the
+     * same.
+     */
     private void printRows(String table) throws SQLException {
         List<String> names = new Catalog(connection)
                 .columns("main", table, false).stream().map(Names::quoted).toList();
@@ -279,7 +293,9 @@ final class SqlDump {
         }
     }
 
-    /** Prints the statements that assemble a large value in a temporary table, and returns an expression for the value. */
+    /**
+     * Prints the statements that assemble a large value in a temporary table, and returns an expression for the value.
+     */
     private String printInChunks(String staging, int column, byte[] tagged) {
         out.accept("REPLACE INTO " + staging + " VALUES(" + column + ",x'');");
         for (int at = 1; at < tagged.length; at += STATEMENT_VALUE_BYTES_MAX) {

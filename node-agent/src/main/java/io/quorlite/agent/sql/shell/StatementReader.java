@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** A queue of the statements that {@link SqlSplitter} finds in input lines, with their line numbers. Not thread-safe. */
+/**
+ * A queue of the statements that {@link SqlSplitter} finds in input lines, with their line numbers. Not thread-safe.
+ */
 final class StatementReader {
     /** The length limit of a statement. A longer statement most likely comes from an unclosed quote. */
     static final int STATEMENT_CHARS_MAX = 32 << 20;

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * is still being written give the same text. Not thread-safe.
  *
  * <p>The first bytes identify UTF-16, and UTF-8 with a byte order mark. Otherwise, the first line that is not ASCII
- * decides: UTF-8 if the line is valid UTF-8, and Windows-1252 if not. A line that does not fit the encoding is an error;
- * no character is ever replaced.
+ * decides: UTF-8 if the line is valid UTF-8, and Windows-1252 if not. A line that does not fit the encoding is an
+ * error; no character is ever replaced.
  */
 final class TextLines implements Closeable {
     /** The length limit of a line. */

@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests that kube-apiserver uses to one node; a workload chooses their order and their keys. A call blocks,
- * and throws a {@link StatusRuntimeException} if it fails or times out. Thread-safe.
+ * Sends the requests that kube-apiserver uses to one node; a workload chooses their order and their keys. A call
+ * blocks, and throws a {@link StatusRuntimeException} if it fails or times out. Thread-safe.
  */
 public final class LoadGenerator implements AutoCloseable {
     private static final int RESPONSE_BYTES_MAX = 16 << 20;

@@ -75,7 +75,9 @@ class ClientCertificateTest {
         return folder;
     }
 
-    /** Connects to a server that presents {@code shown}, and returns the client certificate that the server received. */
+    /**
+     * Connects to a server that presents {@code shown}, and returns the client certificate that the server received.
+     */
     private Certificate handshake(SSLContext client, Credentials shown, String host) throws Exception {
         SSLContext context = pki.context(shown);
         try (SSLServerSocket server = (SSLServerSocket)

@@ -10,7 +10,9 @@ import java.util.List;
 final class Summaries {
     private Summaries() {}
 
-    /** Returns one member for each letter: {@code v} for a voter, {@code l} a learner, {@code n} a voter that never ran. */
+    /**
+     * Returns one member for each letter: {@code v} for a voter, {@code l} a learner, {@code n} a voter that never ran.
+     */
     static List<EtcdMember> members(String roles) {
         List<EtcdMember> members = new ArrayList<>();
         for (int id = 1; id <= roles.length(); id++) {

@@ -10,7 +10,10 @@ class FillOrderTest {
         return new SourceTable(name, "", List.of(), null, "", List.of(references), false, false, false);
     }
 
-    /** While a foreign key is violated, SQLite searches the child tables for each inserted row, which can take quadratic time. */
+    /**
+     * While a foreign key is violated, SQLite searches the child tables for each inserted row, which can take quadratic
+     * time.
+     */
     @Test
     void fillsTablesBelowCycleAfterTheirParents() {
         FillOrder order = FillOrder.of(List.of(

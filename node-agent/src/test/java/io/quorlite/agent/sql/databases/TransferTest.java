@@ -64,7 +64,9 @@ class TransferTest {
         PRAGMA user_version = 12;
         """;
 
-    /** Like the Sakila sample database: store and staff reference each other, and the large tables are below that cycle. */
+    /**
+     * Like the Sakila sample database: store and staff reference each other, and the large tables are below that cycle.
+     */
     private static final String RENTALS = """
         CREATE TABLE payment(id INTEGER PRIMARY KEY, rental REFERENCES rental, staff REFERENCES staff, amount);
         CREATE TABLE rental(id INTEGER PRIMARY KEY AUTOINCREMENT, staff REFERENCES staff, film REFERENCES film(code));

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Connects the {@link Replicas} of an application. A replica without data has no certificate of the cluster, so the replicas use a separate port
- * with mutual TLS from their shared secret. There, the leader issues ordinary join tokens.
+ * Connects the {@link Replicas} of an application. A replica without data has no certificate of the cluster, so the
+ * replicas use a separate port with mutual TLS from their shared secret. There, the leader issues ordinary join tokens.
  */
 final class EmbeddedReplicas implements ReplicaPeers {
     private static final Logger LOG = Loggers.getLogger(EmbeddedReplicas.class);
@@ -141,7 +141,10 @@ final class EmbeddedReplicas implements ReplicaPeers {
         }
     }
 
-    /** Serves the other replicas until the node stops. Blocks while a new cluster would acknowledge writes that only one replica has. */
+    /**
+     * Serves the other replicas until the node stops. Blocks while a new cluster would acknowledge writes that only one
+     * replica has.
+     */
     void keep(Node node, boolean firstStart) throws IOException, InterruptedException {
         ReplicaKeeper keeper =
                 node.attach(ReplicaKeeper.start(replicas, node.store(), this, (name, address) -> admit(node, name)));

@@ -39,7 +39,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares and starts a node inside an application, and hosts that node. The node has no PID file, so no command can signal the application.
+ * Prepares and starts a node inside an application, and hosts that node. The node has no PID file, so no command can
+ * signal the application.
  *
  * @param given the application's settings, which override the configuration files
  * @param init whether to create a cluster if the directory has no node
@@ -59,7 +60,10 @@ public record EmbeddedStart(
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(5);
     private static final String RETENTION = "1h";
 
-    /** The settings that commands need in the configuration file. The file omits all others, so that the application can withdraw them. */
+    /**
+     * The settings that commands need in the configuration file. The file omits all others, so that the application can
+     * withdraw them.
+     */
     private static final Set<SettingKey> STORED = Set.of(
             SettingKey.NAME,
             SettingKey.ADVERTISE_HOST,

@@ -22,7 +22,10 @@ public final class TemporaryStart {
 
     private TemporaryStart() {}
 
-    /** Starts a node in a new directory. A test often inherits the production settings, so all that reach beyond that directory are ignored. */
+    /**
+     * Starts a node in a new directory. A test often inherits the production settings, so all that reach beyond that
+     * directory are ignored.
+     */
     public static Node start(EmbeddedStart host) throws IOException, InterruptedException {
         HeapBudget.requireValid();
         ProtobufVersion.requireSupported();

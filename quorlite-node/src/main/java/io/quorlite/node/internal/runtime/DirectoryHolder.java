@@ -106,8 +106,8 @@ public final class DirectoryHolder {
 
     /**
      * Returns whether the process's executable could be a node, that is, Java or node-agent. It guards against a stale
-     * PID file whose PID another program has reused, on hosts where {@code /proc/locks} cannot show which process holds the data
-     * directory's lock.
+     * PID file whose PID another program has reused, on hosts where {@code /proc/locks} cannot show which process holds
+     * the data directory's lock.
      */
     private static boolean mayBeAgent(long pid) {
         return ProcessHandle.of(pid)

@@ -5,7 +5,10 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.node.internal.host.config.Configuration;
 import java.io.IOException;
 
-/** The process around a node: the agent, or an application. The node leaves logging and the process's lifetime to its host. */
+/**
+ * The process around a node: the agent, or an application. The node leaves logging and the process's lifetime to its
+ * host.
+ */
 public interface Hosting {
     /** Adds the host's own settings of the store. */
     default void configure(DatastoreConfig.Builder config) {}

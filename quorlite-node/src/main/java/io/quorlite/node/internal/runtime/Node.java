@@ -300,7 +300,10 @@ public final class Node implements AutoCloseable {
         return Objects.requireNonNull(joins);
     }
 
-    /** Adds a component of the host, which is stopped before the node's own. Call it on the thread that has started the node. */
+    /**
+     * Adds a component of the host, which is stopped before the node's own. Call it on the thread that has started the
+     * node.
+     */
     public <T extends AutoCloseable> T attach(T component) {
         return components.add(component);
     }

@@ -7,7 +7,10 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
 import java.util.List;
 
-/** Keeps the {@link Peers} file of a node without a cluster CA, so that the node does not restore a second cluster after it has lost its data. Not thread-safe. */
+/**
+ * Keeps the {@link Peers} file of a node without a cluster CA, so that the node does not restore a second cluster after
+ * it has lost its data. Not thread-safe.
+ */
 final class PeerRecorder implements Runnable {
     private final DataFolder folder;
     private final Datastore store;

@@ -79,7 +79,8 @@ public record Peers(String clusterId, List<Peer> others) {
     }
 
     /**
-     * Reads the cached member list from the file {@code peers} in the data directory. Returns no peers if the file is missing or corrupt; the running node then writes it again.
+     * Reads the cached member list from the file {@code peers} in the data directory. Returns no peers if the file is
+     * missing or corrupt; the running node then writes it again.
      */
     public static Peers read(DataFolder folder) throws IOException {
         Path file = folder.root().resolve(FILE);

@@ -80,7 +80,9 @@ final class Registration implements AutoCloseable {
         }
     }
 
-    /** Tries once to publish the {@link NodeRecord} and the settings. Returns false if the attempt should be retried. */
+    /**
+     * Tries once to publish the {@link NodeRecord} and the settings. Returns false if the attempt should be retried.
+     */
     private boolean tryRegister() throws InterruptedException {
         SystemRecords records = store.system();
         long id = store.recentReplication().memberId();

@@ -22,10 +22,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * Stops a node whose cluster was replaced, that is, another member formed a new cluster with
- * {@code recover force-single}. {@link SplitBrainCheck} detects the replacement. The check runs at startup, before the
- * node serves or votes, and whenever the running node has no leader. A detected replacement is recorded in the marker
- * file {@code cluster-over}. If the old cluster still has a leader, the node keeps running and logs an error.
+ * Stops a node whose cluster was replaced, that is, another member formed a new cluster with {@code recover
+ * force-single}. {@link SplitBrainCheck} detects the replacement. The check runs at startup, before the node serves or
+ * votes, and whenever the running node has no leader. A detected replacement is recorded in the marker file
+ * {@code cluster-over}. If the old cluster still has a leader, the node keeps running and logs an error.
  */
 final class ReplacedClusterGuard implements AutoCloseable {
     private static final Logger LOG = Loggers.getLogger(ReplacedClusterGuard.class);
@@ -104,8 +104,8 @@ final class ReplacedClusterGuard implements AutoCloseable {
     }
 
     /**
-     * Starts checking periodically whether the running node's cluster has been replaced by
-     * {@code recover force-single}.
+     * Starts checking periodically whether the running node's cluster has been replaced by {@code recover
+     * force-single}.
      */
     static ReplacedClusterGuard watch(DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck)
             throws IOException {
@@ -115,8 +115,8 @@ final class ReplacedClusterGuard implements AutoCloseable {
     }
 
     /**
-     * Returns a future that fails with a {@link ClusterReplacedException} if the cluster has been replaced and the node must
-     * stop. Otherwise it never completes.
+     * Returns a future that fails with a {@link ClusterReplacedException} if the cluster has been replaced and the node
+     * must stop. Otherwise it never completes.
      */
     CompletableFuture<Void> replaced() {
         return replaced;

@@ -8,11 +8,17 @@ import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import java.io.IOException;
 
-/** The entry points' access to {@link StartPlanner}: inspects a directory, finishes interrupted operations and returns the action. Stateless. */
+/**
+ * The entry points' access to {@link StartPlanner}: inspects a directory, finishes interrupted operations and returns
+ * the action. Stateless.
+ */
 public final class DirectoryStart {
     private DirectoryStart() {}
 
-    /** Finishes all interrupted operations. Call it before reading the configuration, which such an operation may replace. */
+    /**
+     * Finishes all interrupted operations. Call it before reading the configuration, which such an operation may
+     * replace.
+     */
     public static DirectorySurvey settle(DataFolder folder) throws IOException {
         folder.requireAccess();
         for (PendingStep step = PendingStep.in(folder); step != null; step = PendingStep.in(folder)) {
@@ -26,10 +32,12 @@ public final class DirectoryStart {
         return prepare(folder, intent, 0);
     }
 
-    /** Finishes all interrupted operations, and returns the caller's action.
+    /**
+     * Finishes all interrupted operations, and returns the caller's action.
      *
      * @param tokenCluster the cluster ID in the caller's join token, or 0 if unknown
-     * @throws StartRefusedException if the caller must not use the directory */
+     * @throws StartRefusedException if the caller must not use the directory
+     */
     public static StartAction prepare(DataFolder folder, StartIntent intent, long tokenCluster) throws IOException {
         folder.requireAccess();
         StartPlan plan = StartPlanner.plan(DirectorySurvey.of(folder), intent, tokenCluster);

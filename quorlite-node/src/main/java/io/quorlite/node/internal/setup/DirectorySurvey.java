@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The result of the one inspection of a data directory.
+/**
+ * The result of the one inspection of a data directory.
  *
  * @param configured whether the directory has a configuration file
- * @param pending the interrupted operation to finish before the other components are reliable, or null */
+ * @param pending the interrupted operation to finish before the other components are reliable, or null
+ */
 public record DirectorySurvey(
         DirectoryState state,
         NodeLauncher launcher,

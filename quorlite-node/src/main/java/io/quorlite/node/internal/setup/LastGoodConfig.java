@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
-/** A copy of the configuration files with which the node last started. Operators edit those files, so they have no checksum, and only an operator can tell an edit from corruption. */
+/**
+ * A copy of the configuration files with which the node last started. Operators edit those files, so they have no
+ * checksum, and only an operator can tell an edit from corruption.
+ */
 public record LastGoodConfig(DataFolder folder) {
     private static final Logger LOG = Loggers.getLogger(LastGoodConfig.class);
 

@@ -55,9 +55,14 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Replaces a member whose files are corrupt or lost with a new member on the same node. The old member may have forgotten votes, so its ID is never used again.
+/**
+ * Replaces a member whose files are corrupt or lost with a new member on the same node. The old member may have
+ * forgotten votes, so its ID is never used again.
  *
- * <p>The removal revokes the node's certificate, so the node stores a join token first. The data is moved aside only after the cluster has admitted the new member. The leader rolls back the join of a node that stays down, so the node keeps the token until the join is complete. Each step can be repeated after a crash. */
+ * <p>The removal revokes the node's certificate, so the node stores a join token first. The data is moved aside only
+ * after the cluster has admitted the new member. The leader rolls back the join of a node that stays down, so the node
+ * keeps the token until the join is complete. Each step can be repeated after a crash.
+ */
 record Rejoin(DataFolder folder, NodeSettings node) {
     private static final Logger LOG = Loggers.getLogger(Rejoin.class);
     private static final Duration CALL = Duration.ofSeconds(60);
@@ -90,10 +95,12 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         return new DataFolder(DataFile.REJOIN_STAGING.in(folder.root()));
     }
 
-    /** Obtains and stores a join token, after which every start continues the rejoin.
+    /**
+     * Obtains and stores a join token, after which every start continues the rejoin.
      *
      * @return false if this node knows no other member, or has no intact certificate
-     * @throws StartRefusedException if no quorum responds in time, or the cluster rejects the certificate */
+     * @throws StartRefusedException if no quorum responds in time, or the cluster rejects the certificate
+     */
     boolean request(String problem) throws IOException, InterruptedException {
         if (peers().isEmpty()) {
             return false;
@@ -146,7 +153,10 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         return clients;
     }
 
-    /** Sends a request to each member until one succeeds. Returns empty if this node can no longer authenticate as a member. */
+    /**
+     * Sends a request to each member until one succeeds. Returns empty if this node can no longer authenticate as a
+     * member.
+     */
     private <T> Optional<T> ask(String query, Class<T> type) throws IOException, InterruptedException {
         Map<String, AdminClient> peers = peers();
         Map<String, String> obstacles = new LinkedHashMap<>();
@@ -212,7 +222,10 @@ record Rejoin(DataFolder folder, NodeSettings node) {
                 InPlaceMove.replaceNode(folder.root(), staging().root()));
     }
 
-    /** Sends the join request even after an earlier admission, because only the leader knows whether that is still valid. */
+    /**
+     * Sends the join request even after an earlier admission, because only the leader knows whether that is still
+     * valid.
+     */
     private void admit(DataFolder into) throws IOException, CertificateException {
         JoinToken token = requireToken();
         if (DataFile.JOIN_TICKET.existsIn(into.root())) {
@@ -256,7 +269,10 @@ record Rejoin(DataFolder folder, NodeSettings node) {
         }
     }
 
-    /** Repeats the join request, and returns whether the leader has assigned another ID. In doubt the member must start, because a quorum may need it. */
+    /**
+     * Repeats the join request, and returns whether the leader has assigned another ID. In doubt the member must start,
+     * because a quorum may need it.
+     */
     private boolean isRolledBack(MemberIdentity own, JoinToken token) throws IOException {
         Optional<KeyPair> keys = new PkiDirectory(folder.pki()).nodeKeys();
         if (keys.isEmpty()) {

@@ -27,7 +27,8 @@ public final class StagingFolders {
 
     /**
      * Returns the staging directory in which a replacement for the data directory is built, on the same file system. It
-     * is a sibling whose name ends in that of {@code staging}, or a subdirectory if the data directory cannot be renamed.
+     * is a sibling whose name ends in that of {@code staging}, or a subdirectory if the data directory cannot be
+     * renamed.
      */
     public static DataFolder stagingFolder(DataFolder folder, DataFile staging) throws IOException {
         String suffix = staging.fileName();

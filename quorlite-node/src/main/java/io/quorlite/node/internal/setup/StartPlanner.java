@@ -3,13 +3,18 @@ package io.quorlite.node.internal.setup;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 
-/** The one decision of what an entry point does with a data directory. A directory with any trace of a member never founds an empty cluster. Does no I/O. */
+/**
+ * The one decision of what an entry point does with a data directory. A directory with any trace of a member never
+ * founds an empty cluster. Does no I/O.
+ */
 final class StartPlanner {
     private StartPlanner() {}
 
-    /** Plans the next step.
+    /**
+     * Plans the next step.
      *
-     * @param tokenCluster the cluster ID in the caller's join token, or 0 if unknown */
+     * @param tokenCluster the cluster ID in the caller's join token, or 0 if unknown
+     */
     static StartPlan plan(DirectorySurvey directory, StartIntent intent, long tokenCluster) {
         PendingStep pending = directory.pending();
         if (pending != null) {

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plans for every entry point on real directories. The rules are stated in terms of files, independently of the inspection. */
+/**
+ * Plans for every entry point on real directories. The rules are stated in terms of files, independently of the
+ * inspection.
+ */
 class StartPlannerTest {
     private static final List<String> DATA = List.of("raft/identity", "raft/snapshot", "db/quorlite.db");
     private static final List<String> WRITTEN_BY_A_RUN = List.of("reserve", "peers", "removed", "etcd-command");

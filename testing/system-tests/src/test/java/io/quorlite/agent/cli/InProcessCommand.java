@@ -13,8 +13,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * A {@code node-agent} command that runs in the test's JVM, which saves about half a second of CPU for starting another JVM. A node that
- * the command starts is still a real process. This class is in the CLI's package to capture a command's output.
+ * A {@code node-agent} command that runs in the test's JVM, which saves about half a second of CPU for starting another
+ * JVM. A node that the command starts is still a real process. This class is in the CLI's package to capture a
+ * command's output.
  */
 @NullMarked
 public final class InProcessCommand {

@@ -36,13 +36,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The CLI contract for scripts: every command's JSON output equals the golden file {@code json/commands.txt}, and a running node applies new
- * settings.
+ * The CLI contract for scripts: every command's JSON output equals the golden file {@code json/commands.txt}, and a
+ * running node applies new settings.
  */
 @Full
 @RealTime
 class CliContractTest {
-    /** The commands that this test does not run. {@code EtcdRunbookTest} has the golden file of {@code recover to-etcd}. */
+    /**
+     * The commands that this test does not run. {@code EtcdRunbookTest} has the golden file of {@code recover to-etcd}.
+     */
     private static final Set<String> NOT_RUN = Set.of(
             "recover to-etcd",
             // needs an earlier release, and prints the same record as upgrade run

@@ -45,7 +45,10 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
-/** One connection of every kind to a node, with the same credentials. Each is used once a second and never reconnects, so any interruption is visible. */
+/**
+ * One connection of every kind to a node, with the same credentials. Each is used once a second and never reconnects,
+ * so any interruption is visible.
+ */
 final class BusyConnections implements AutoCloseable {
     static final int SQL_PORT = 2383;
     static final int METRICS_PORT = 2381;

@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Test;
 /** Saturates the client port of a real leader. Clients must not delay its heartbeats enough to cause an election. */
 @RealTime
 class ClientOverloadIT {
-    /** The duration of each load. Followers replace a connected leader after at most four seconds without a heartbeat. */
+    /**
+     * The duration of each load. Followers replace a connected leader after at most four seconds without a heartbeat.
+     */
     private static final Duration LOAD = Duration.ofSeconds(10);
 
     private static final int HANDSHAKES_AT_ONCE = 1_000;
@@ -142,7 +144,9 @@ class ClientOverloadIT {
         }
     }
 
-    /** Returns the first message of a TLS handshake. Sending it again costs the test nothing, and the node a signature. */
+    /**
+     * Returns the first message of a TLS handshake. Sending it again costs the test nothing, and the node a signature.
+     */
     private static byte[] clientHello() throws IOException, GeneralSecurityException {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine();
         engine.setUseClientMode(true);

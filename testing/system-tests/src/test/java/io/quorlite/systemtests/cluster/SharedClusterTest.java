@@ -14,8 +14,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
- * Runs scenarios on one cluster of three nodes with default settings, to save the starts of further clusters. A scenario begins with {@code n1}
- * as the leader, must tolerate existing keys, and must leave three running voters unless it is the last. Each test also runs alone.
+ * Runs scenarios on one cluster of three nodes with default settings, to save the starts of further clusters. A
+ * scenario begins with {@code n1} as the leader, must tolerate existing keys, and must leave three running voters
+ * unless it is the last. Each test also runs alone.
  */
 @Full
 @RealTime

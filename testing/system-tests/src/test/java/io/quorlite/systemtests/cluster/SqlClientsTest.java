@@ -48,10 +48,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs libSQL's clients against the SQL ports of three nodes. The programs are in {@code src/test/sql-clients}, and get
- * their URLs and tokens from the environment. In the mode {@code features}, a program checks types, batches, transactions
- * and tokens on each node. In the mode {@code transfers FILE}, it increments a balance in interactive transactions until
- * the file exists, and prints the number of its commits. In the mode {@code restart FILE}, the Python program opens connections to the
- * second node, creates the file, and uses the connections again after the file is deleted.
+ * their URLs and tokens from the environment. In the mode {@code features}, a program checks types, batches,
+ * transactions and tokens on each node. In the mode {@code transfers FILE}, it increments a balance in interactive
+ * transactions until the file exists, and prints the number of its commits. In the mode {@code restart FILE}, the
+ * Python program opens connections to the second node, creates the file, and uses the connections again after the file
+ * is deleted.
  */
 @Full
 @RealTime

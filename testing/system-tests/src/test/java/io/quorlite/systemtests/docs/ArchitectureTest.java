@@ -23,7 +23,9 @@ class ArchitectureTest {
     private static final int FILES_PER_PACKAGE_MAX = 40;
     private static final Pattern PUBLIC_TYPE = Pattern.compile("(?m)^public ");
 
-    /** The API types that are in no baseline of the previous release. A type that is added here can never be removed. */
+    /**
+     * The API types that are in no baseline of the previous release. A type that is added here can never be removed.
+     */
     private static final Set<String> OTHER_API_TYPES = Set.of();
 
     @Test
@@ -43,9 +45,10 @@ class ArchitectureTest {
     }
 
     /**
-     * An API class may be built on internal classes, or be used by them, but no chain of uses leads from an internal class back to an API
-     * class that is built on it. The rule has no exceptions. It applies to classes and not to packages, because released packages such as
-     * {@code io.quorlite.datastore} contain both entry points and the value types that the implementation returns.
+     * An API class may be built on internal classes, or be used by them, but no chain of uses leads from an internal
+     * class back to an API class that is built on it. The rule has no exceptions. It applies to classes and not to
+     * packages, because released packages such as {@code io.quorlite.datastore} contain both entry points and the value
+     * types that the implementation returns.
      */
     @Test
     void apiAndInternalClassesFormNoCycle() throws IOException {

@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The uses between top-level classes, by qualified name. A nested type counts as its top-level class. The graph is read from the sources,
- * so it includes the constants that the compiler inlines.
+ * The uses between top-level classes, by qualified name. A nested type counts as its top-level class. The graph is read
+ * from the sources, so it includes the constants that the compiler inlines.
  */
 final class ClassGraph {
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^ *(/\\*|\\*|//).*");
@@ -57,7 +57,9 @@ final class ClassGraph {
         return uses.getOrDefault(name, Set.of());
     }
 
-    /** Returns a shortest chain of uses, including both ends, or empty if {@code from} does not depend on {@code to}. */
+    /**
+     * Returns a shortest chain of uses, including both ends, or empty if {@code from} does not depend on {@code to}.
+     */
     Optional<List<String>> path(String from, String to) {
         Map<String, String> users = new HashMap<>(Map.of(from, from));
         Queue<String> queue = new ArrayDeque<>(List.of(from));

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operates three instances of the manual's example with the commands. The instances have only the library's required dependencies. */
+/**
+ * Operates three instances of the manual's example with the commands. The instances have only the library's required
+ * dependencies.
+ */
 @Full
 @RealTime
 class EmbeddedNodeTest {

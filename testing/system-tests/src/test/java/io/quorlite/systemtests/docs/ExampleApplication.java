@@ -49,7 +49,9 @@ record ExampleApplication(Path folder, Path wrapper, List<String> options) {
         return Files.readString(file);
     }
 
-    /** Compiles the application against {@code libraries}, and asserts that its second run sees the data of its first. */
+    /**
+     * Compiles the application against {@code libraries}, and asserts that its second run sees the data of its first.
+     */
     void assertRuns(String libraries) throws Exception {
         String classPath = libraries + ":" + folder;
         run(JAVA.resolve("javac"), "-cp", classPath, "-d", folder.toString(), SOURCE.toString());

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the application in {@code src/test/spring-data} on H2 and on Quorlite. Only the differences that the manual lists may occur. */
+/**
+ * Runs the application in {@code src/test/spring-data} on H2 and on Quorlite. Only the differences that the manual
+ * lists may occur.
+ */
 class SpringDataIT {
     private static final Path BUILT = ROOT.resolve("target/spring-example");
 

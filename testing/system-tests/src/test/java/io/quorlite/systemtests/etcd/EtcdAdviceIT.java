@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the advice for a member of the {@code etcd} command with the means of a pod: variables, restarts and the log. */
+/**
+ * Follows the advice for a member of the {@code etcd} command with the means of a pod: variables, restarts and the log.
+ */
 @RealTime
 class EtcdAdviceIT {
     @TempDir

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code etcd} command with real processes.
- */
+/** Tests of the {@code etcd} command with real processes. */
 @NullMarked
 package io.quorlite.systemtests.etcd;
 

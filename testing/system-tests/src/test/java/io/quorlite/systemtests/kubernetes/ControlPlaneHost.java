@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A host for kubeadm, made of a network namespace and a mount namespace, so that each host has kubeadm's fixed ports and
- * the same paths for its own files. Quorlite's {@code etcd} is the first on the host's PATH.
+ * A host for kubeadm, made of a network namespace and a mount namespace, so that each host has kubeadm's fixed ports
+ * and the same paths for its own files. Quorlite's {@code etcd} is the first on the host's PATH.
  */
 final class ControlPlaneHost implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(120);

@@ -12,9 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the scenarios on a real etcd as a control: a failure here is not caused by Quorlite.
- */
+/** Runs the scenarios on a real etcd as a control: a failure here is not caused by Quorlite. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @RealTime
 @SafetyVerdict

@@ -106,7 +106,9 @@ class KubeadmNodesIT {
         host.kubeadm("init phase bootstrap-token");
     }
 
-    /** Runs kubeadm's join phase, which adds a learner, writes its manifest and promotes it. Returns the etcd process. */
+    /**
+     * Runs kubeadm's join phase, which adds a learner, writes its manifest and promotes it. Returns the etcd process.
+     */
     private static Process join(ControlPlaneHost host, ControlPlaneHost first) throws Exception {
         host.connectTo(first);
         Files.writeString(host.outside("/kubeadm.yaml"), """

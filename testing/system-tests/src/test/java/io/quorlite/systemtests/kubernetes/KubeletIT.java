@@ -160,7 +160,10 @@ class KubeletIT {
         host.await("test $(wc -l <acknowledged) -ge " + (Long.parseLong(host.run("wc -l <acknowledged")) + 15));
     }
 
-    /** Waits until the cluster has exactly this number of members, all of them running voters. Returns their IDs by name. */
+    /**
+     * Waits until the cluster has exactly this number of members, all of them running voters. Returns their IDs by
+     * name.
+     */
     private static Map<String, String> awaitVoters(KubeletHost host, int count) throws Exception {
         host.await("member db-1 member list >members; test $(wc -l <members) = " + count
                 + " && test $(grep -c ', started, db-.*, false' members) = " + count);

@@ -27,7 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Takes a kube-apiserver under load through a deleted namespace, the loss of the uploader, and the loss of all three nodes. */
+/**
+ * Takes a kube-apiserver under load through a deleted namespace, the loss of the uploader, and the loss of all three
+ * nodes.
+ */
 @RealTime
 class LostNodesIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
@@ -247,7 +250,10 @@ class LostNodesIT {
                 .isLessThanOrEqualTo(LOSS_MAX);
     }
 
-    /** Returns the first consistent list that succeeds. An API server rejects lists while it reconnects or refills its cache. */
+    /**
+     * Returns the first consistent list that succeeds. An API server rejects lists while it reconnects or refills its
+     * cache.
+     */
     private static List<ObjectVersion> list(ConfigMaps objects) throws Exception {
         List<JsonObject> lists = new ArrayList<>();
         Waiting.until("a list", LIMIT, () -> {

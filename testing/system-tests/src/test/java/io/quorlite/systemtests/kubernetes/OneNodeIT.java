@@ -44,8 +44,8 @@ class OneNodeIT extends OnCluster {
     }
 
     /**
-     * The API servers keep running, because the Unix socket needs no certificate of the new cluster. This test is the last,
-     * because it leaves a cluster of three nodes.
+     * The API servers keep running, because the Unix socket needs no certificate of the new cluster. This test is the
+     * last, because it leaves a cluster of three nodes.
      */
     @Test
     @Order(Integer.MAX_VALUE)

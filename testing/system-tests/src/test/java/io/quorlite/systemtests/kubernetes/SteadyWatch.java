@@ -108,7 +108,10 @@ final class SteadyWatch implements AutoCloseable {
         return Optional.ofNullable(end);
     }
 
-    /** Stops recording events. The thread exits after the open request has timed out, and the caller does not wait for it. */
+    /**
+     * Stops recording events. The thread exits after the open request has timed out, and the caller does not wait for
+     * it.
+     */
     @Override
     public synchronized void close() {
         stop = true;

@@ -20,7 +20,8 @@ import net.bytebuddy.asm.MemberSubstitution;
 
 /**
  * A Java agent that lets many nodes share one JVM. It turns a node's process into a thread, removes the calls that act
- * on the whole process, speeds up the continuous backup, preallocates less, and reports each durable step. It changes no decision.
+ * on the whole process, speeds up the continuous backup, preallocates less, and reports each durable step. It changes
+ * no decision.
  */
 public final class SimulatedOs {
     private SimulatedOs() {}

@@ -85,8 +85,8 @@ final class Site implements AutoCloseable {
     }
 
     /**
-     * Completes a power cut, and returns whether there was one. Threads cannot be killed, so the nodes have continued since
-     * the cut. This method stops them, and discards everything that they have written since.
+     * Completes a power cut, and returns whether there was one. Threads cannot be killed, so the nodes have continued
+     * since the cut. This method stops them, and discards everything that they have written since.
      */
     boolean finishPowerCut() throws IOException, InterruptedException {
         Path image;

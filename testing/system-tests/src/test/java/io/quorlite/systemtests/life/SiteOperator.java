@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator who follows the product's messages, and takes a random one of several offered choices. The operator
- * knows which hosts serve, and from the manual how to set up a blank host. The operator remembers nothing about an
+ * An operator who follows the product's messages, and takes a random one of several offered choices. The operator knows
+ * which hosts serve, and from the manual how to set up a blank host. The operator remembers nothing about an
  * interrupted recovery, and never removes a setting. Not thread-safe.
  */
 final class SiteOperator {

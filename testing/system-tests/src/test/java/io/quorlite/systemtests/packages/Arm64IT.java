@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An emulated node of the arm64 archive beside x86-64 nodes. Starting an emulated JVM is slow, so one test covers all steps, and only
- * the commands that process data themselves are emulated.
+ * An emulated node of the arm64 archive beside x86-64 nodes. Starting an emulated JVM is slow, so one test covers all
+ * steps, and only the commands that process data themselves are emulated.
  */
 @RealTime
 @SafetyVerdict
@@ -38,7 +38,9 @@ class Arm64IT {
     private static final int ROWS = 400;
     private static final String SNAPSHOT_INSTALLED = "installed a snapshot";
 
-    /** Fills a table with values of every storage class, overflow pages, free pages and an index on text beyond ASCII. */
+    /**
+     * Fills a table with values of every storage class, overflow pages, free pages and an index on text beyond ASCII.
+     */
     private static final String FILL = """
             CREATE TABLE %1$s (id INTEGER PRIMARY KEY, big INTEGER, fraction REAL, name TEXT, body BLOB);
             CREATE INDEX %1$s_name ON %1$s (name COLLATE NOCASE);

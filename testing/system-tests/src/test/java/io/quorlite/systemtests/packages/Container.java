@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A process that runs from an unpacked image, on the host's network. The root file system is read-only, the user has
- * no passwd entry, and memory is limited to {@link #MEMORY_BYTES}. Needs root. Not thread-safe.
+ * A process that runs from an unpacked image, on the host's network. The root file system is read-only, the user has no
+ * passwd entry, and memory is limited to {@link #MEMORY_BYTES}. Needs root. Not thread-safe.
  */
 final class Container implements AutoCloseable {
     static final int USER = 54_321;

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * An arm64 release archive, unpacked and run by QEMU's user-mode emulator. The runtime's two executables
- * are replaced by scripts that start the emulator, so the host needs no {@code binfmt_misc} handler.
+ * An arm64 release archive, unpacked and run by QEMU's user-mode emulator. The runtime's two executables are replaced
+ * by scripts that start the emulator, so the host needs no {@code binfmt_misc} handler.
  */
 final class EmulatedArchive {
     private static final Path FOLDER = ROOT.resolve("target/arm64");
@@ -40,7 +40,10 @@ final class EmulatedArchive {
         return unpack(ARCHIVE, tree);
     }
 
-    /** Unpacks an archive into an empty directory. Skips the test if the archive, the emulator or the C library is missing. */
+    /**
+     * Unpacks an archive into an empty directory. Skips the test if the archive, the emulator or the C library is
+     * missing.
+     */
     static EmulatedArchive unpack(Path archive, Path tree) throws IOException, InterruptedException {
         for (Path part : List.of(archive, EMULATOR, LIBRARIES)) {
             assumeTrue(
@@ -78,7 +81,10 @@ final class EmulatedArchive {
         return done.expect(AgentNode.OK, "arm64: " + String.join(" ", arguments) + node.log());
     }
 
-    /** Asserts that the node is emulated, and has loaded the archive's native libraries. Netty would fall back to NIO silently. */
+    /**
+     * Asserts that the node is emulated, and has loaded the archive's native libraries. Netty would fall back to NIO
+     * silently.
+     */
     void assertRuns(AgentNode node) throws IOException {
         String mappings =
                 Files.readString(Path.of("/proc/" + node.process().orElseThrow().pid() + "/maps"));

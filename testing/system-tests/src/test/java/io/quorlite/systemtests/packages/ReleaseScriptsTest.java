@@ -14,7 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The parts of {@code dist/bin/release} that need no build, in a small repository with the scripts and the version 1.2.0. */
+/**
+ * The parts of {@code dist/bin/release} that need no build, in a small repository with the scripts and the version
+ * 1.2.0.
+ */
 @Full
 class ReleaseScriptsTest {
     private static final int REFUSED = 2;
@@ -37,7 +40,9 @@ class ReleaseScriptsTest {
             - A [deleted page](docs/gone.md).
             """;
 
-    /** The installer of the arm64 tools is replaced, so that a release that passes its checks stops before the build. */
+    /**
+     * The installer of the arm64 tools is replaced, so that a release that passes its checks stops before the build.
+     */
     private static final String REPOSITORY = """
             mkdir -p .ci docs dist/helm/quorlite
             cp -R "$ROOT/dist/bin" dist

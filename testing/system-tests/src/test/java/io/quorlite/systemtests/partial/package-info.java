@@ -1,6 +1,4 @@
-/**
- * Tests of real nodes in network namespaces, whose links fail in part.
- */
+/** Tests of real nodes in network namespaces, whose links fail in part. */
 @NullMarked
 package io.quorlite.systemtests.partial;
 

@@ -147,7 +147,10 @@ class LauncherTest {
         return ended.all();
     }
 
-    /** The release's runtime lacks some of the JDK's providers, and creates every listed provider while it looks for them. */
+    /**
+     * The release's runtime lacks some of the JDK's providers, and creates every listed provider while it looks for
+     * them.
+     */
     @Test
     void classPathListsNoSecurityProvider() throws Exception {
         try (Stream<Path> jars = Files.list(Launcher.path().resolveSibling("../target/lib"))) {

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Cuts the power during and just after commands that replace a node's files. The node is on a real ext4, and continues from a copy of the blocks that had reached its device. Needs root. */
+/**
+ * Cuts the power during and just after commands that replace a node's files. The node is on a real ext4, and continues
+ * from a copy of the blocks that had reached its device. Needs root.
+ */
 @SafetyVerdict
 class PowerCutIT {
     private static final int CUTS = 6;

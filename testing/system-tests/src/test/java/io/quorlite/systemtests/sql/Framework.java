@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The shell commands of an application that {@code .ci/install-sql-frameworks} has built. Each application has the tables
- * {@code account} and {@code purchase}, and two migrations: the first creates the tables, and the second, from the manual,
- * rebuilds {@code account}.
+ * The shell commands of an application that {@code .ci/install-sql-frameworks} has built. Each application has the
+ * tables {@code account} and {@code purchase}, and two migrations: the first creates the tables, and the second, from
+ * the manual, rebuilds {@code account}.
  */
 enum Framework {
     SPRING_FLYWAY(

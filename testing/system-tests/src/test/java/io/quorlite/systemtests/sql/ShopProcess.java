@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A running command of a {@link Framework}. An application reads one request from each line of its standard input, and
- * prints {@code response: ok} or {@code response: failed}. The request {@code add NAME} inserts an account and two purchases
- * in one transaction. The request {@code delete NAME} deletes only the account, and leaves the purchases to the database's
- * cascade. Applications do not retry. Not thread-safe.
+ * prints {@code response: ok} or {@code response: failed}. The request {@code add NAME} inserts an account and two
+ * purchases in one transaction. The request {@code delete NAME} deletes only the account, and leaves the purchases to
+ * the database's cascade. Applications do not retry. Not thread-safe.
  */
 final class ShopProcess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the examples of {@code docs/guides/sql-clients.md} with the real frameworks, on three nodes. Each test has a new database {@code shop}. */
+/**
+ * Runs the examples of {@code docs/guides/sql-clients.md} with the real frameworks, on three nodes. Each test has a new
+ * database {@code shop}.
+ */
 @RealTime
 @SafetyVerdict
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -237,7 +240,9 @@ class SqlFrameworksIT {
         }
     }
 
-    /** Asserts that exactly these accounts exist, each with two purchases, and that no purchase has lost its account. */
+    /**
+     * Asserts that exactly these accounts exist, each with two purchases, and that no purchase has lost its account.
+     */
     private void assertAccounts(String... names) throws Exception {
         assertThat(query(
                                 "SELECT name || ' ' || (SELECT count(*) FROM purchase WHERE account_id = account.id) FROM account")

@@ -28,8 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The binaries of all earlier releases against this build: their clusters continue on this build after a full stop, and their commands and JDBC
- * drivers work with its nodes. {@link FormerReleaseTest} covers the rolling upgrade from the previous release.
+ * The binaries of all earlier releases against this build: their clusters continue on this build after a full stop, and
+ * their commands and JDBC drivers work with its nodes. {@link FormerReleaseTest} covers the rolling upgrade from the
+ * previous release.
  */
 @RealTime
 @SafetyVerdict

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A rolling upgrade from the previous release to this build under key-value and SQL load, with a continuous backup: mixed versions, rollback of broken
- * binaries, manual rollback, and finalization.
+ * A rolling upgrade from the previous release to this build under key-value and SQL load, with a continuous backup:
+ * mixed versions, rollback of broken binaries, manual rollback, and finalization.
  */
 @Full
 @RealTime
@@ -149,7 +149,10 @@ class FormerReleaseTest {
         }
     }
 
-    /** Restores the continuous backup on a fresh host. The previous release began the backup, and this build continued it. */
+    /**
+     * Restores the continuous backup on a fresh host. The previous release began the backup, and this build continued
+     * it.
+     */
     @SafetyVerdict
     private static void restoreContinuousBackup(AgentCluster cluster, Path target, String firstBase) throws Exception {
         AgentNode source = cluster.node(1);

@@ -75,7 +75,9 @@ class NewDatabasesIT {
         }
     }
 
-    /** Makes {@code leader} the leader, and writes the database's first commit groups. The first group changes no table. */
+    /**
+     * Makes {@code leader} the leader, and writes the database's first commit groups. The first group changes no table.
+     */
     private static void writeFirst(AgentNode leader, String database) throws Exception {
         leader.ok("move-leader", leader.name());
         leader.ok("sql", database, "-c", "PRAGMA user_version = 1; CREATE TABLE t (n); INSERT INTO t VALUES (1), (2)");

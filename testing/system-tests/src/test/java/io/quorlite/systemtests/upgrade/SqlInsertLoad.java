@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A JDBC client that inserts numbered rows into the database {@code app} while nodes restart, and records which inserts were acknowledged. */
+/**
+ * A JDBC client that inserts numbered rows into the database {@code app} while nodes restart, and records which inserts
+ * were acknowledged.
+ */
 final class SqlInsertLoad implements AutoCloseable {
     static final String CREATE_TABLE = "CREATE TABLE inserted (n INTEGER NOT NULL, noise TEXT)";
 
@@ -28,7 +31,9 @@ final class SqlInsertLoad implements AutoCloseable {
     private static final int INSERTS_MAX = 20_000;
     private static final int CALL_MILLIS_MAX = 30_000;
 
-    /** The SQLStates of a conflict, a lost leader and a lost connection. Each means that the insert was not committed. */
+    /**
+     * The SQLStates of a conflict, a lost leader and a lost connection. Each means that the insert was not committed.
+     */
     private static final Set<String> NOT_COMMITTED = Set.of("40001", "08001", "08003");
 
     private static final String OUTCOME_UNKNOWN = "08007";
@@ -109,7 +114,10 @@ final class SqlInsertLoad implements AutoCloseable {
         }
     }
 
-    /** Stops the load, and checks that all nodes have the same rows: every acknowledged insert once, and no insert that was reported as failed. */
+    /**
+     * Stops the load, and checks that all nodes have the same rows: every acknowledged insert once, and no insert that
+     * was reported as failed.
+     */
     void judge(List<AgentNode> all) throws SQLException, InterruptedException {
         close();
         assertThat(thread.isAlive()).as("the load is still running").isFalse();

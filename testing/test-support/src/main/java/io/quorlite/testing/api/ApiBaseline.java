@@ -16,8 +16,9 @@ import java.util.zip.ZipOutputStream;
 /**
  * The program that copies the API classes of a release into {@code src/test/api-baseline.jar} of each library module.
  *
- * <p>The API is every public or protected type outside {@code internal} packages, except the generated gRPC classes. japicmp compares only the
- * classes in a baseline, so all other classes may move or change. Run the program in the project's root, with the release on the class path.
+ * <p>The API is every public or protected type outside {@code internal} packages, except the generated gRPC classes.
+ * japicmp compares only the classes in a baseline, so all other classes may move or change. Run the program in the
+ * project's root, with the release on the class path.
  */
 public final class ApiBaseline {
     public static final List<String> LIBRARIES = List.of(

@@ -18,8 +18,9 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * A security provider that makes a test JVM derive each PBKDF2 key only once. The JDK still computes every distinct key. Without C2, the key
- * of an encrypted backup takes seconds, and a test needs that key again for every restart and restore.
+ * A security provider that makes a test JVM derive each PBKDF2 key only once. The JDK still computes every distinct
+ * key. Without C2, the key of an encrypted backup takes seconds, and a test needs that key again for every restart and
+ * restore.
  */
 public final class DerivedKeyCache extends Provider implements TestExecutionListener {
     private static final String ALGORITHM = "PBKDF2WithHmacSHA256";

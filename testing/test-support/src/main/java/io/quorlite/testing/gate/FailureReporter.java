@@ -28,15 +28,18 @@ import org.junit.platform.launcher.TestPlan;
 /**
  * The listener that captures the output of each test class, and prints the output only if a test fails.
  *
- * <p>Each failure also gets a file in {@code target/test-failures}, whose first line starts with {@code RERUN} or {@code FAILED}.
- * {@code .ci/run} and {@code .ci/hunt} build their summaries from these lines. {@code -Dtest.output=all} turns the capture off.
+ * <p>Each failure also gets a file in {@code target/test-failures}, whose first line starts with {@code RERUN} or
+ * {@code FAILED}. {@code .ci/run} and {@code .ci/hunt} build their summaries from these lines.
+ * {@code -Dtest.output=all} turns the capture off.
  */
 public final class FailureReporter implements TestExecutionListener {
     private static final int OUTPUT_BYTES_MAX = 256 << 10;
     private static final boolean RERUNS = Integer.getInteger("test.reruns", 0) > 0;
     private static final Set<UniqueId> failedBefore = ConcurrentHashMap.newKeySet();
 
-    /** The replacement for standard output and standard error. Loggers keep a reference to it, so a JVM has only one. */
+    /**
+     * The replacement for standard output and standard error. Loggers keep a reference to it, so a JVM has only one.
+     */
     private static final class Capture {
         static final PrintStream CONSOLE = System.out;
         static final OutputTail OUTPUT = new OutputTail(OUTPUT_BYTES_MAX);

@@ -7,7 +7,10 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
-/** The hook that gives every jqwik property without a seed of its own the seed {@link Seeds#first}, instead of a random one. */
+/**
+ * The hook that gives every jqwik property without a seed of its own the seed {@link Seeds#first}, instead of a random
+ * one.
+ */
 public final class FixedPropertySeed implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {

@@ -10,8 +10,8 @@ import org.junit.platform.launcher.PostDiscoveryFilter;
 /**
  * The filter that removes tests from Surefire's rerun.
  *
- * <p>Surefire reruns every failed test in the same JVM, by discovering the test again. A test that this filter removes keeps its
- * first result and fails the build.
+ * <p>Surefire reruns every failed test in the same JVM, by discovering the test again. A test that this filter removes
+ * keeps its first result and fails the build.
  */
 public final class RerunFilter implements PostDiscoveryFilter {
     private static final Set<UniqueId> finalFailures = ConcurrentHashMap.newKeySet();

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The rule that decides whether a failed test may run a second time. Stateless. */
 final class RerunPolicy {
-    /** The kinds of {@code DatastoreException} and {@code ReplicationException} that an election or a slow member causes. */
+    /**
+     * The kinds of {@code DatastoreException} and {@code ReplicationException} that an election or a slow member
+     * causes.
+     */
     private static final Set<String> TRANSIENT_KINDS =
             Set.of("NO_LEADER", "NOT_LEADER", "LEADER_CHANGED", "MEMBERSHIP", "TIMEOUT", "OUTCOME_UNKNOWN");
 
@@ -85,7 +88,10 @@ final class RerunPolicy {
         return element.isAnnotationPresent(SafetyVerdict.class);
     }
 
-    /** Returns the class of a stack frame and all methods with the frame's name, because a frame does not identify an overload. */
+    /**
+     * Returns the class of a stack frame and all methods with the frame's name, because a frame does not identify an
+     * overload.
+     */
     private static Stream<AnnotatedElement> codeOf(StackTraceElement frame) {
         if (!frame.getClassName().startsWith("io.quorlite.")) {
             return Stream.empty();

@@ -10,8 +10,9 @@ import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 
 /**
- * An agent that pauses threads at random after they wake another thread, are woken, or open or sync a file. A pause lasts up to
- * 128 ms, like the preemption of a thread on an overloaded machine, and stays below the election timeouts of tests.
+ * An agent that pauses threads at random after they wake another thread, are woken, or open or sync a file. A pause
+ * lasts up to 128 ms, like the preemption of a thread on an overloaded machine, and stays below the election timeouts
+ * of tests.
  */
 public final class JitterAgent {
     private static final int CALLS_PER_PAUSE = 30;

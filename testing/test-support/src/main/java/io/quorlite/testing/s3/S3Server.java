@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * SeaweedFS on loopback, with credentials and two buckets. All tests in a JVM share one server, which stops when the
- * JVM exits; each test takes its own {@linkplain #newLocation prefix} and, for faults, its own {@linkplain #relay relay}.
+ * JVM exits; each test takes its own {@linkplain #newLocation prefix} and, for faults, its own {@linkplain #relay
+ * relay}.
  */
 public final class S3Server {
     public static final String BUCKET = "backups";
@@ -45,9 +46,9 @@ public final class S3Server {
     private static @Nullable S3Server shared; // guarded by the class
 
     /**
-     * An {@code s3://} URL, and credentials with the permissions that the manual prescribes: they can list the bucket, but
-     * read, write and delete only the keys {@code PREFIX/*}. SeaweedFS authorizes {@code DeleteObjects} for the whole
-     * bucket, so these credentials can delete only one key per request.
+     * An {@code s3://} URL, and credentials with the permissions that the manual prescribes: they can list the bucket,
+     * but read, write and delete only the keys {@code PREFIX/*}. SeaweedFS authorizes {@code DeleteObjects} for the
+     * whole bucket, so these credentials can delete only one key per request.
      */
     public record RestrictedLocation(String location, Path credentialsFile) {
         /** Returns the command-line options for these credentials and the server at {@code endpoint}. */
@@ -88,7 +89,9 @@ public final class S3Server {
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
     }
 
-    /** Returns the server's configuration, which it reads once, so the identities of all restricted locations are in it. */
+    /**
+     * Returns the server's configuration, which it reads once, so the identities of all restricted locations are in it.
+     */
     private static String identities() {
         StringJoiner all = new StringJoiner(",", "{\"identities\": [", "]}");
         all.add(identity(ACCESS_KEY, "Admin", "Read", "Write", "List"));
@@ -206,7 +209,9 @@ public final class S3Server {
         return directory.resolve("credentials");
     }
 
-    /** Returns an AWS credentials file whose keys can get the objects of {@link #BUCKET}, but not list or write them. */
+    /**
+     * Returns an AWS credentials file whose keys can get the objects of {@link #BUCKET}, but not list or write them.
+     */
     public Path getOnlyCredentialsFile() {
         return directory.resolve(READER);
     }

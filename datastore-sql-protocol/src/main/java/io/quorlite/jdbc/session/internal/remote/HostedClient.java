@@ -41,8 +41,8 @@ public final class HostedClient implements AutoCloseable {
     }
 
     /**
-     * Handles an encoded request from the client and returns the encoded reply. The future never fails,
-     * and completes on a thread that must not be blocked.
+     * Handles an encoded request from the client and returns the encoded reply. The future never fails, and completes
+     * on a thread that must not be blocked.
      */
     public CompletableFuture<byte[]> handle(byte[] message) {
         try {

@@ -354,7 +354,9 @@ final class HostedSession {
 
     /**
      * Returns whether the client has sent nothing since the time {@code nanos}. A client with a running call keeps
-     * polling, and so is not idle. A session with TEMP objects or changed settings never counts as idle, because its client could not reopen it. */
+     * polling, and so is not idle. A session with TEMP objects or changed settings never counts as idle, because its
+     * client could not reopen it.
+     */
     synchronized boolean isIdleSince(long nanos) {
         Session open = session;
         return usedNanos - nanos < 0 && (open == null || !open.hasConnectionState() || open.gaveUp());

@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client side of an SQL session that runs on a server ({@link SessionHost}). A call that may have reached the
  * server is never resent. If a call's response is lost and the call may have committed, the outcome is reported as
- * unknown, unless the transport can recover it; otherwise the loss is reported as a conflict, which is safe to retry. If the server drops the session
- * outside a transaction, the client reopens the session automatically, unless the session had TEMP objects or changed settings.
+ * unknown, unless the transport can recover it; otherwise the loss is reported as a conflict, which is safe to retry.
+ * If the server drops the session outside a transaction, the client reopens the session automatically, unless the
+ * session had TEMP objects or changed settings.
  *
  * <p>If the transport has closed permanently, a retry cannot succeed. The session then closes itself and reports
  * {@link Condition#UNREACHABLE} instead of a conflict.

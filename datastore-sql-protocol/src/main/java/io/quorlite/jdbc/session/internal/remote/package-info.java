@@ -1,7 +1,8 @@
 /**
- * The protocol for remote sessions. {@link io.quorlite.jdbc.session.internal.remote.RemoteSession} is the client side, {@link
- * io.quorlite.jdbc.session.internal.remote.SessionHost} is the server side, and a {@link io.quorlite.jdbc.session.internal.remote.SqlTransport} is the
- * transport between them. In the wire format below, {@code name:n} is a field of n bytes.
+ * The protocol for remote sessions. {@link io.quorlite.jdbc.session.internal.remote.RemoteSession} is the client side,
+ * {@link io.quorlite.jdbc.session.internal.remote.SessionHost} is the server side, and a
+ * {@link io.quorlite.jdbc.session.internal.remote.SqlTransport} is the transport between them. In the wire format
+ * below, {@code name:n} is a field of n bytes.
  *
  * <pre>
  * request   format:1 = 1 | kind:1 | session:8 | call number(varint)

@@ -28,7 +28,7 @@ import java.util.List;
  * @param revision the revision at which the keys were read or, in a page of changes, the revision to continue from
  * @param compacted the store's compaction revision
  * @param skip in a page of changes, the number of events of {@code revision} that were already sent; one revision may
- * delete a million keys
+ *     delete a million keys
  * @param more whether more keys follow the last row
  */
 public record KeyPage(List<KeyValue> rows, long revision, long compacted, int skip, boolean more) {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param message a one-sentence description for operators
  * @param disk the space on the disk of the member's data directory
  * @param fsyncs the recent fsyncs of the member's Raft log
- * @param leaderPreference {@code arbiter}, {@code preferred} for a member in the leader domain, or null for any other member
+ * @param leaderPreference {@code arbiter}, {@code preferred} for a member in the leader domain, or null for any other
+ *     member
  */
 public record MemberStatus(
         String id,

@@ -12,7 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's own status; the response to {@code GET /v1/node}. On the wire, the {@link Inlined} groups are one flat object.
+ * A node's own status; the response to {@code GET /v1/node}. On the wire, the {@link Inlined} groups are one flat
+ * object.
  *
  * @param certNotAfter the expiry time of the node's certificate in RFC 3339, or null if it has none
  * @param addresses the addresses that the node serves on
@@ -66,8 +67,8 @@ public record NodeStatus(
      * @param sqlRoom the SQL storage quota and its usage, or null if there is no quota
      * @param indexMemory the heap usage of the in-memory key index; null if the node runs a release before 0.3
      * @param fsyncs the recent fsyncs of the Raft log; null if the node is starting or runs a release before 0.3
-     * @param impairments the partial failures that the node observes; null if there are none, or if the node runs a release
-     *     before 0.4
+     * @param impairments the partial failures that the node observes; null if there are none, or if the node runs a
+     *     release before 0.4
      * @param limitsReached the labels of the client limits that were reached recently; null if there are none
      * @param sqlExtensions the node's SQLite extensions, functions and collations; null if there are none
      * @param corruption null if the node knows of no corrupt data, or runs a release before 0.6

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Defragments a member's database to reclaim unused disk space. A request for another member is forwarded to that
- * member's admin API, or to its peer port if the nodes have no admin port. Reads and writes continue meanwhile. Blocking and thread-safe.
+ * member's admin API, or to its peer port if the nodes have no admin port. Reads and writes continue meanwhile.
+ * Blocking and thread-safe.
  */
 public final class DefragRoute {
     public static final String PATH = "/v1/defrag";

@@ -76,7 +76,11 @@ public final class JoinOperations {
         return reply(token, ttl, uses);
     }
 
-    /** Removes the member whose certificate the caller presents, and returns a token with which that node joins again. A token that the caller had created itself would expire with its membership. {@code tokenOnly} and {@code removeOnly} select one of the two steps. */
+    /**
+     * Removes the member whose certificate the caller presents, and returns a token with which that node joins again. A
+     * token that the caller had created itself would expire with its membership. {@code tokenOnly} and
+     * {@code removeOnly} select one of the two steps.
+     */
     Object rejoin(AdminRequest request) throws InterruptedException {
         var unused = DatastoreWaits.awaitResult(node.records().sync(), "reading the members");
         long ownId = node.store().recentReplication().memberId();

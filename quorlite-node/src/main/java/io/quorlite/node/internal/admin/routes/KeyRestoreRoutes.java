@@ -35,8 +35,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes with which a partial restore writes keys. Each write is a transaction of its own, because a Kubernetes
- * API server and its clients assume that no two changes of a resource share a revision. The writes of one request are
+ * The routes with which a partial restore writes keys. Each write is a transaction of its own, because a Kubernetes API
+ * server and its clients assume that no two changes of a resource share a revision. The writes of one request are
  * proposed in order, without waiting for each other. A request can be repeated: a key that already has the requested
  * state counts as written.
  */
@@ -47,7 +47,9 @@ public final class KeyRestoreRoutes {
     /** The limit on the writes, and on the lease IDs, in one request. */
     public static final int ITEMS_MAX = 1_000;
 
-    /** The size limit of a request. It admits the largest value that a node can be configured for, 10 MiB, in Base64. */
+    /**
+     * The size limit of a request. It admits the largest value that a node can be configured for, 10 MiB, in Base64.
+     */
     private static final int REQUEST_BYTES_MAX = 16 << 20;
 
     private final Datastore store;

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Runs the admin operations on certificates and joining nodes, which need the leader: locally if this node is the leader, otherwise by forwarding to the leader's admin
- * API. Thread-safe.
+ * Runs the admin operations on certificates and joining nodes, which need the leader: locally if this node is the
+ * leader, otherwise by forwarding to the leader's admin API. Thread-safe.
  */
 final class LeaderRoute {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(5);

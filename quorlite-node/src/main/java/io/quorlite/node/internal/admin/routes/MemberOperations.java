@@ -32,8 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin operations on members, which reach the leader through {@link MemberOrders}. An operation that would endanger the quorum is refused, and
- * the error names a safe alternative. The methods block.
+ * The admin operations on members, which reach the leader through {@link MemberOrders}. An operation that would
+ * endanger the quorum is refused, and the error names a safe alternative. The methods block.
  */
 public final class MemberOperations {
     /**

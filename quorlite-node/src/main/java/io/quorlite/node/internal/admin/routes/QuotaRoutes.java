@@ -155,7 +155,10 @@ public final class QuotaRoutes {
                 used.versions());
     }
 
-    /** Returns a warning if the tenants together could fill the store. {@code quotas} are in the order of their prefixes. */
+    /**
+     * Returns a warning if the tenants together could fill the store. {@code quotas} are in the order of their
+     * prefixes.
+     */
     private List<String> warnings(List<PrefixQuota> quotas) {
         double sum = 0; // a long could overflow
         Bytes outermost = null;

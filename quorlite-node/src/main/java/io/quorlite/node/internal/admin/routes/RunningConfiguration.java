@@ -51,8 +51,8 @@ public final class RunningConfiguration {
     }
 
     /**
-     * Rereads the configuration and applies the live settings. Other changed settings are reported on every
-     * reload until the node restarts.
+     * Rereads the configuration and applies the live settings. Other changed settings are reported on every reload
+     * until the node restarts.
      *
      * @throws AgentException if a setting is invalid; settings that were applied before it stay in effect
      */

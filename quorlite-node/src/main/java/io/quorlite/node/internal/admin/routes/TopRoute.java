@@ -29,9 +29,9 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code GET /v1/top}: collects the usage counters of all nodes. They travel over the Raft connections, which every kind
- * of node has, and which admit only members. The response names keys and users of all tenants, so it is for operators
- * only. Thread-safe.
+ * {@code GET /v1/top}: collects the usage counters of all nodes. They travel over the Raft connections, which every
+ * kind of node has, and which admit only members. The response names keys and users of all tenants, so it is for
+ * operators only. Thread-safe.
  */
 public final class TopRoute {
     public static final int LIMIT_MAX = 1_000;

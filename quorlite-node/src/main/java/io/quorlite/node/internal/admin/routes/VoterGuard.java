@@ -8,7 +8,9 @@ import io.quorlite.replication.Member;
 import io.quorlite.roles.QuorumGuard;
 import java.util.Optional;
 
-/** Checks with the leader that the quorum survives a command that removes, demotes, stops or revokes a voter. Blocks. */
+/**
+ * Checks with the leader that the quorum survives a command that removes, demotes, stops or revokes a voter. Blocks.
+ */
 record VoterGuard(Datastore store) {
     /**
      * Throws unless a quorum remains after the action on {@code target}.

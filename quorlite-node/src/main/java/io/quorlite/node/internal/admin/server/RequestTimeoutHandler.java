@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Closes a connection whose next request does not arrive completely within the timeout, even if bytes keep arriving.
- * For a file upload, the timeout applies to each chunk. Also closes a connection whose certificate is no longer accepted.
- * This handler sits between the request aggregator and the
- * request handler.
+ * For a file upload, the timeout applies to each chunk. Also closes a connection whose certificate is no longer
+ * accepted. This handler sits between the request aggregator and the request handler.
  */
 final class RequestTimeoutHandler extends ChannelDuplexHandler {
     private static final long RECHECK_SECONDS = 3;
@@ -40,7 +39,8 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
     /**
      * Creates the handler.
      *
-     * @param unauthenticated the port's unauthenticated connections; null for a Unix socket, whose clients are all trusted
+     * @param unauthenticated the port's unauthenticated connections; null for a Unix socket, whose clients are all
+     *     trusted
      */
     RequestTimeoutHandler(Limits limits, @Nullable UnauthenticatedConnections unauthenticated) {
         this.limits = limits;

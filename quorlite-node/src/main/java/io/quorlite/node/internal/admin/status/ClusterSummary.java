@@ -67,8 +67,8 @@ final class ClusterSummary {
         static final Validity ALWAYS = new Validity(Instant.MIN, Instant.MAX);
 
         /**
-         * Returns the error message for a certificate that is not valid yet, which means that some clock is or was wrong, or
-         * null if its validity has begun.
+         * Returns the error message for a certificate that is not valid yet, which means that some clock is or was
+         * wrong, or null if its validity has begun.
          */
         @Nullable String notYetValidMessage(Instant now) {
             return now.isBefore(begin)
@@ -193,9 +193,9 @@ final class ClusterSummary {
     }
 
     /**
-     * Returns the IDs of the voters that serve reads and writes. A voter does not count if it is down,
-     * corrupt, stalled, out of disk space, far behind, without a leader, or receiving a snapshot, or if its
-     * status could not be queried.
+     * Returns the IDs of the voters that serve reads and writes. A voter does not count if it is down, corrupt,
+     * stalled, out of disk space, far behind, without a leader, or receiving a snapshot, or if its status could not be
+     * queried.
      */
     private static List<String> dependable(
             List<MemberStatus> voters, List<KnownMember> known, Map<Long, MemberResponse> responses, NodeStatus local) {

@@ -10,7 +10,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Builds the status warnings about members that lack an SQL extension, function or collation of another member. Does no I/O. */
+/**
+ * Builds the status warnings about members that lack an SQL extension, function or collation of another member. Does no
+ * I/O.
+ */
 final class ExtensionWarnings {
     private ExtensionWarnings() {}
 

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Builds the status warnings about members whose in-memory key index is close to its share of the Java heap, or whose clients have met a limit. Does no I/O.
+ * Builds the status warnings about members whose in-memory key index is close to its share of the Java heap, or whose
+ * clients have met a limit. Does no I/O.
  */
 final class HeapWarnings {
     /**
@@ -24,9 +25,7 @@ final class HeapWarnings {
 
     private HeapWarnings() {}
 
-    /**
-     * Returns {@code warnings}, plus the warnings about {@code members}.
-     */
+    /** Returns {@code warnings}, plus the warnings about {@code members}. */
     static List<Warning> withWarnings(List<Warning> warnings, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
         for (NodeStatus member :

@@ -390,7 +390,9 @@ public final class StatusSource implements AutoCloseable {
                                         second -> new ClusterSummary.MemberResponse(second.status(), first.failure())));
     }
 
-    /** Rejects the status of a node that has a member's address, and possibly its certificate, but runs another cluster. */
+    /**
+     * Rejects the status of a node that has a member's address, and possibly its certificate, but runs another cluster.
+     */
     private ClusterSummary.MemberResponse ifOfThisCluster(NodeStatus status) {
         return status.clusterId().equals(NodeRecord.hex(node.store().status().clusterId()))
                 ? ClusterSummary.MemberResponse.of(status)

@@ -52,8 +52,8 @@ public final class JoinExchange {
     /**
      * Sends the join request, retrying until it is granted, is rejected or times out.
      *
-     * @throws AgentException with the cluster's error or the reason for getting no response; {@link ExitCode#TIMEOUT} means
-     *     that the node may have been admitted
+     * @throws AgentException with the cluster's error or the reason for getting no response; {@link ExitCode#TIMEOUT}
+     *     means that the node may have been admitted
      */
     public JoinGrant send(Requests requests, Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();

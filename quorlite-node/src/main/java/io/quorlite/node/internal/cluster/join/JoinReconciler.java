@@ -37,8 +37,8 @@ import org.slf4j.Logger;
  *   <li>The joining node is added to the Raft group as a learner as soon as it responds.
  *   <li>Its {@link PendingJoin} record is deleted once the node has been assigned a role: voter, or one of the two
  *       learner roles, standby and spare.
- *   <li>If the join's deadline passes first and the node has stopped receiving data, the node is removed, so that no half-joined member remains. The join then
- *       no longer counts as a use of the join token.
+ *   <li>If the join's deadline passes first and the node has stopped receiving data, the node is removed, so that no
+ *       half-joined member remains. The join then no longer counts as a use of the join token.
  * </ul>
  */
 public final class JoinReconciler implements AutoCloseable {

@@ -25,9 +25,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The checks that the leader runs on a join request, in this order: token, version, role, name and address, quorum, clock
- * skew, disk space. The checks change nothing, so the operator can fix the cause of a rejection and retry with the same
- * token.
+ * The checks that the leader runs on a join request, in this order: token, version, role, name and address, quorum,
+ * clock skew, disk space. The checks change nothing, so the operator can fix the cause of a rejection and retry with
+ * the same token.
  */
 final class Preconditions {
     /** A voter counts as reachable if the leader has heard from it within this time. */

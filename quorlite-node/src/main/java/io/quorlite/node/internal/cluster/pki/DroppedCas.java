@@ -15,10 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an open connection may outlive the CA of its certificate. A connection outlives a rotation with a grace period. A rotation without one
- * follows a compromise, so it closes the connections of the CA that it drops, and of all earlier CAs.
+ * Decides whether an open connection may outlive the CA of its certificate. A connection outlives a rotation with a
+ * grace period. A rotation without one follows a compromise, so it closes the connections of the CA that it drops, and
+ * of all earlier CAs.
  *
- * <p>Nothing is stored: connections end with the process, and every member sees every rotation, because a rotation waits for all members. Thread-safe.
+ * <p>Nothing is stored: connections end with the process, and every member sees every rotation, because a rotation
+ * waits for all members. Thread-safe.
  */
 final class DroppedCas {
     private final ReloadingIdentity identity;

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 
 /**
  * The directory of one {@linkplain ExternalCertificates external certificate}. It contains only {@code ca.crt},
- * {@code <role>.crt} and {@code <role>.key}, so that it can be mounted into a container as a whole. New files are staged
- * with the suffix {@code .next} and then renamed, the certificate last. A replaced file keeps its owner, group and mode,
- * because the account that reads it is usually not the one that renews it. Not thread-safe.
+ * {@code <role>.crt} and {@code <role>.key}, so that it can be mounted into a container as a whole. New files are
+ * staged with the suffix {@code .next} and then renamed, the certificate last. A replaced file keeps its owner, group
+ * and mode, because the account that reads it is usually not the one that renews it. Not thread-safe.
  */
 public final class ExternalDirectory {
     private static final String CA_FILE = "ca.crt";

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A restore creates a <em>grant</em> for each holder that had an unrevoked certificate in the backup. A grant admits
  * all unrevoked certificates with the old cluster's ID and the holder's role and name, including certificates that were
  * renewed after the backup. It is stored as an {@link IssuedCertificate}, so {@code certs status} lists it and
- * {@code certs revoke NAME} revokes it. No grant covers node certificates or the admin certificates in the
- * nodes' data directories, so a surviving old member can neither reach the peer port nor use the admin API. Thread-safe.
+ * {@code certs revoke NAME} revokes it. No grant covers node certificates or the admin certificates in the nodes' data
+ * directories, so a surviving old member can neither reach the peer port nor use the admin API. Thread-safe.
  */
 public final class InheritedClients {
     private static final String GRANT = "inherited-";

@@ -206,8 +206,8 @@ public final class PkiDirectory {
     }
 
     /**
-     * Returns whether the file {@code kek} or its spare copy exists. It holds the key-encryption key, without which the CA's private key
-     * cannot be decrypted.
+     * Returns whether the file {@code kek} or its spare copy exists. It holds the key-encryption key, without which the
+     * CA's private key cannot be decrypted.
      */
     public boolean hasKeyEncryptionKey() {
         return Files.exists(directory.resolve(KEK)) || Files.exists(directory.resolve(SPARE_KEK));
@@ -305,7 +305,10 @@ public final class PkiDirectory {
                 .map(own -> new KeyPair(own.chain().get(0).getPublicKey(), own.key()));
     }
 
-    /** Deletes the certificates of an admission, and keeps its key, by which the cluster recognizes a repeated join request. */
+    /**
+     * Deletes the certificates of an admission, and keeps its key, by which the cluster recognizes a repeated join
+     * request.
+     */
     public void reopenJoin() throws IOException {
         Optional<KeyPair> keys = nodeKeys();
         if (keys.isPresent()) {
@@ -314,7 +317,9 @@ public final class PkiDirectory {
         clear();
     }
 
-    /** Returns the file with the token for which a rejoin got these certificates. It exists until that join is complete. */
+    /**
+     * Returns the file with the token for which a rejoin got these certificates. It exists until that join is complete.
+     */
     public Path usedTokenPath() {
         return directory.resolve("rejoin.token");
     }

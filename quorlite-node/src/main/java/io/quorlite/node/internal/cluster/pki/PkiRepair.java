@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 
-/** Checks a node's certificate files before they are loaded. The running node's {@link Renewal} repairs the other files. Stateless. */
+/**
+ * Checks a node's certificate files before they are loaded. The running node's {@link Renewal} repairs the other files.
+ * Stateless.
+ */
 public final class PkiRepair {
     private static final Logger LOG = Loggers.getLogger(PkiRepair.class);
 

@@ -87,8 +87,8 @@ public final class Revocations {
     }
 
     /**
-     * Returns the changes to the cluster metadata that revoke all client, metrics-only and admin certificates with the given
-     * name.
+     * Returns the changes to the cluster metadata that revoke all client, metrics-only and admin certificates with the
+     * given name.
      */
     public List<Change> ofHolder(String name, String reason) {
         return validCertificates(certificate ->

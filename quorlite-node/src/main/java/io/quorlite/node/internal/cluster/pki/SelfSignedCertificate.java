@@ -32,7 +32,10 @@ import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 
-/** Creates certificates that no CA signs: for etcd's {@code --auto-tls} and {@code --peer-auto-tls}, and for replicas that share a secret. */
+/**
+ * Creates certificates that no CA signs: for etcd's {@code --auto-tls} and {@code --peer-auto-tls}, and for replicas
+ * that share a secret.
+ */
 public final class SelfSignedCertificate {
     private SelfSignedCertificate() {}
 

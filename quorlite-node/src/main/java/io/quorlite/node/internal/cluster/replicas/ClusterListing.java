@@ -85,7 +85,10 @@ public record ClusterListing(
         return new ClusterListing(clusterId, members, current, hash(token));
     }
 
-    /** Returns whether this list is known to be of another cluster than the one that {@code founders} form with {@code token}. A different token alone proves nothing, because a member with data ignores its flag. */
+    /**
+     * Returns whether this list is known to be of another cluster than the one that {@code founders} form with
+     * {@code token}. A different token alone proves nothing, because a member with data ignores its flag.
+     */
     public boolean isOfOtherCluster(String token, List<Member> founders) {
         return tokenHash != null
                 && !tokenHash.equals(hash(token))

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param invitation the IDs under which the leader has added the replica
  * @param token the join token, in a cluster that has its own CA
- * @param emptyOf the number of replicas that the responder declares, if the responder has
- *     no data either; otherwise 0
+ * @param emptyOf the number of replicas that the responder declares, if the responder has no data either; otherwise 0
  * @param refusal why a responder with data has added nothing; otherwise empty
  */
 public record JoinResponse(

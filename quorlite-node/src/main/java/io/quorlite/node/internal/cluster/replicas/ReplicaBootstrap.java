@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Brings a {@linkplain Replicas declared member} with an empty directory into its cluster. The member asks every peer to
- * add it, until the leader does so. Only the first member founds a cluster, and only after every other member has
- * responded that it is empty too, with the data of its backup if there is one.
- * Nothing is stored meanwhile, so a restart begins again, with another ID.
+ * Brings a {@linkplain Replicas declared member} with an empty directory into its cluster. The member asks every peer
+ * to add it, until the leader does so. Only the first member founds a cluster, and only after every other member has
+ * responded that it is empty too, with the data of its backup if there is one. Nothing is stored meanwhile, so a
+ * restart begins again, with another ID.
  */
 public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder founder, DataFolder folder) {
     private static final Logger LOG = Loggers.getLogger(ReplicaBootstrap.class);
@@ -31,7 +31,8 @@ public record ReplicaBootstrap(Replicas replicas, ReplicaPeers peers, Founder fo
     }
 
     /**
-     * Blocks, without a time limit, until the member may start. Meanwhile, the caller must respond to its peers with {@link JoinResponse#empty}.
+     * Blocks, without a time limit, until the member may start. Meanwhile, the caller must respond to its peers with
+     * {@link JoinResponse#empty}.
      *
      * @return the leader's admission, or an empty member's response if this member founds the cluster
      */

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The declared members of a cluster. They are named like the pods of a StatefulSet, and their peer
- * addresses differ only in that name. Thread-safe.
+ * The declared members of a cluster. They are named like the pods of a StatefulSet, and their peer addresses differ
+ * only in that name. Thread-safe.
  */
 public final class Replicas {
     public static final int MAX = 7;

@@ -130,8 +130,8 @@ public record SharedSettings(Map<String, String> values, Set<String> decided) {
     }
 
     /**
-     * Returns the configuration of a node's scheduled backups. A node that names both a location and an S3 server
-     * keeps its own S3 settings, because the cluster's may be those of another server.
+     * Returns the configuration of a node's scheduled backups. A node that names both a location and an S3 server keeps
+     * its own S3 settings, because the cluster's may be those of another server.
      */
     public Configuration applyToScheduled(Configuration own) {
         boolean ownServer = isOwn(own, SettingKey.BACKUP_DIRECTORY)

@@ -10,8 +10,8 @@ public final class BackupMembers {
     private BackupMembers() {}
 
     /**
-     * Returns the IDs of the members other than arbiters. If only arbiters remain, as after {@code recover force-single} on one, returns
-     * those, so that the cluster still has backups.
+     * Returns the IDs of the members other than arbiters. If only arbiters remain, as after {@code recover
+     * force-single} on one, returns those, so that the cluster still has backups.
      */
     public static List<Long> of(Datastore store) {
         Set<Long> arbiters = store.membership().arbiters();

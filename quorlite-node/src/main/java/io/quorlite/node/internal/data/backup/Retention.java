@@ -19,8 +19,8 @@ public final class Retention {
     private Retention() {}
 
     /**
-     * The name of a backup and its metadata. A corrupt backup gets no {@code Stored} instance, so retention neither counts nor
-     * deletes it.
+     * The name of a backup and its metadata. A corrupt backup gets no {@code Stored} instance, so retention neither
+     * counts nor deletes it.
      */
     public record Stored(String name, Backup backup) {}
 

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the source that a user named into a plain backup file. The source is a file, an S3 object, or the directory or S3
- * prefix of a continuous backup.
+ * Turns the source that a user named into a plain backup file. The source is a file, an S3 object, or the directory or
+ * S3 prefix of a continuous backup.
  *
  * @param passphraseFile the file with the passphrase, or null if none was given
  * @param knownPassphraseFile the file to use for an encrypted backup if none was given, or null

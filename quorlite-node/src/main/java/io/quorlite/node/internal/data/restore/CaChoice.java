@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the cluster that {@code restore} creates gets the backup's CA or a new one, and reports the result. */
+/**
+ * Decides whether the cluster that {@code restore} creates gets the backup's CA or a new one, and reports the result.
+ */
 public final class CaChoice {
     private final @Nullable ExportedCa kept;
 

@@ -55,7 +55,9 @@ public final class FounderRestore {
     private @Nullable BootstrapChoice choice; // of the latest attempt; null if the target was unreadable
     private String partialAdvice = "";
 
-    /** Creates the restore for a planned action, which determines whether the node may start empty if it has no backup. */
+    /**
+     * Creates the restore for a planned action, which determines whether the node may start empty if it has no backup.
+     */
     public FounderRestore(DataFolder folder, Configuration configuration, Path configFile, StartAction action) {
         this.action = action;
         this.folder = folder;
@@ -142,8 +144,8 @@ public final class FounderRestore {
     }
 
     /**
-     * Restores the target's backup, if it has one. After a failure, logs the reason and pauses. Also posts the
-     * reason as a {@link StartNotice}, which the caller must withdraw.
+     * Restores the target's backup, if it has one. After a failure, logs the reason and pauses. Also posts the reason
+     * as a {@link StartNotice}, which the caller must withdraw.
      *
      * @param member the only member of the new cluster
      * @return whether the node may now start

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Describes the effects of a restore beyond keys and leases: on authentication, users, roles and SQL databases. Does no I/O. */
+/**
+ * Describes the effects of a restore beyond keys and leases: on authentication, users, roles and SQL databases. Does no
+ * I/O.
+ */
 public final class RestoreChanges {
     private static final int NAMES_SHOWN_MAX = 20;
 

@@ -30,7 +30,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A recovery that replaces a stopped node's corrupt data with a copy of its intact parts. The copy is built during the validation, because only then are the losses known. Holds the directory's lock until it is closed. Not thread-safe. */
+/**
+ * A recovery that replaces a stopped node's corrupt data with a copy of its intact parts. The copy is built during the
+ * validation, because only then are the losses known. Holds the directory's lock until it is closed. Not thread-safe.
+ */
 public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseable {
     /** The warning for a node that cannot tell whether it has peers. */
     public static final String UNKNOWN_MEMBERS =
@@ -115,7 +118,9 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
         return StoreContents.of(records);
     }
 
-    /** Returns the arguments of {@code restore} for the old cluster's continuous backup, or a placeholder for a file. */
+    /**
+     * Returns the arguments of {@code restore} for the old cluster's continuous backup, or a placeholder for a file.
+     */
     public String backup() {
         String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
         int timeline = UploadState.timelineIn(records);

@@ -36,7 +36,10 @@ public final class StartupSalvage {
         runIfRequested(folder, others -> others);
     }
 
-    /** Runs a requested salvage. If it is refused, the start continues with the old data, most of which the node may still serve. */
+    /**
+     * Runs a requested salvage. If it is refused, the start continues with the old data, most of which the node may
+     * still serve.
+     */
     public static void runIfRequested(DataFolder folder, PeerFilter peers) throws IOException, InterruptedException {
         String value = System.getenv().getOrDefault(SalvageRequest.VARIABLE, "");
         SalvageRequest request =
@@ -95,7 +98,9 @@ public final class StartupSalvage {
         }
     }
 
-    /** Logs the losses, and returns whether there are any. A support bundle redacts the lines with keys by their start. */
+    /**
+     * Logs the losses, and returns whether there are any. A support bundle redacts the lines with keys by their start.
+     */
     private static boolean logLosses(SalvageRecovery salvage, List<Member> others) {
         Losses losses = salvage.losses();
         LossReport.of(losses).lines().forEach(line -> LOG.warn("a salvage loses: {}", line));

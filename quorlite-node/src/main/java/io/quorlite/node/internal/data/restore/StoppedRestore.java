@@ -212,7 +212,9 @@ public final class StoppedRestore implements RecoverySequence.Way {
         return oldData;
     }
 
-    /** Returns the sentences that describe the effects on authentication, users, roles, SQL databases and the backup. */
+    /**
+     * Returns the sentences that describe the effects on authentication, users, roles, SQL databases and the backup.
+     */
     public List<String> changes() {
         List<String> changes = new ArrayList<>(RestoreChanges.ofStopped(oldContents, contents));
         BackupContinuation.Source continuous = backup.source();
@@ -260,8 +262,8 @@ public final class StoppedRestore implements RecoverySequence.Way {
     }
 
     /**
-     * Builds the new data directory that {@code member} names. Closes the backup,
-     * because its decrypted copy may be inside the directory that is about to be moved aside.
+     * Builds the new data directory that {@code member} names. Closes the backup, because its decrypted copy may be
+     * inside the directory that is about to be moved aside.
      */
     private void build(DatastoreConfig member) throws IOException {
         try (backup) {

@@ -176,8 +176,8 @@ public final class ConfigFiles {
     }
 
     /**
-     * Merges {@code values} into the file in {@code config.d} that holds the settings made with
-     * {@code node-agent config set}.
+     * Merges {@code values} into the file in {@code config.d} that holds the settings made with {@code node-agent
+     * config set}.
      */
     public static void set(Path file, Map<SettingKey, String> values) throws IOException {
         Path dropIn = dropInOfSet(file);

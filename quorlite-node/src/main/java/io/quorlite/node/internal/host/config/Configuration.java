@@ -87,7 +87,10 @@ public final class Configuration {
         return new Configuration(all);
     }
 
-    /** Returns this configuration with the values that a user assigned by key. An error in such a value names only the key. */
+    /**
+     * Returns this configuration with the values that a user assigned by key. An error in such a value names only the
+     * key.
+     */
     public Configuration withAssigned(Map<SettingKey, String> values) {
         Map<SettingKey, Setting> assigned = new EnumMap<>(SettingKey.class);
         values.forEach((key, text) -> assigned.put(key, new Setting(text, "")));

@@ -80,7 +80,10 @@ public record DataFolder(Path root) {
         }
     }
 
-    /** Returns the data directory whose lock file or {@link StartNotice} a process has open. {@code process} is its directory in /proc. */
+    /**
+     * Returns the data directory whose lock file or {@link StartNotice} a process has open. {@code process} is its
+     * directory in /proc.
+     */
     static Optional<DataFolder> lockedBy(Path process) {
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
             for (Path descriptor : descriptors) {

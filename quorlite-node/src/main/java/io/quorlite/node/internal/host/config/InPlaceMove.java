@@ -93,7 +93,10 @@ public final class InPlaceMove {
         return replaceNode(root, null);
     }
 
-    /** Does the same as {@link #moveNodeAside}, and then adds the files of the subdirectory {@code staging} unless it is null. */
+    /**
+     * Does the same as {@link #moveNodeAside}, and then adds the files of the subdirectory {@code staging} unless it is
+     * null.
+     */
     public static Path replaceNode(Path root, @Nullable Path staging) throws IOException {
         Path aside = unused(DataFile.OLD_DATA.in(root));
         write(
@@ -105,7 +108,10 @@ public final class InPlaceMove {
         return aside;
     }
 
-    /** Replaces only the datastore's files with those in the subdirectory {@code staging}, and returns the subdirectory with the old files. The caller holds the data directory's lock. */
+    /**
+     * Replaces only the datastore's files with those in the subdirectory {@code staging}, and returns the subdirectory
+     * with the old files. The caller holds the data directory's lock.
+     */
     public static Path replaceData(Path root, Path staging) throws IOException {
         Path aside = unused(DataFile.OLD_DATA.in(root));
         write(root, DATA_OUT, String.valueOf(aside.getFileName()), String.valueOf(staging.getFileName()));
@@ -113,7 +119,10 @@ public final class InPlaceMove {
         return aside;
     }
 
-    /** Adds the files of the subdirectory {@code staging} to a data directory that has no node. The caller holds the data directory's lock. */
+    /**
+     * Adds the files of the subdirectory {@code staging} to a data directory that has no node. The caller holds the
+     * data directory's lock.
+     */
     public static void moveIn(Path root, Path staging) throws IOException {
         String name = String.valueOf(staging.getFileName());
         write(root, NEW_IN, name, name);

@@ -1,6 +1,8 @@
 package io.quorlite.node.internal.host.config;
 
-/** The set of JVM options that the launcher selected for a node, from {@code NODE_AGENT_PROFILE} or the memory limit. */
+/**
+ * The set of JVM options that the launcher selected for a node, from {@code NODE_AGENT_PROFILE} or the memory limit.
+ */
 public final class MemoryProfile {
     private MemoryProfile() {}
 

@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The value of {@link #VARIABLE} that salvages one member during its start. All pods of a StatefulSet get the same value, so it
- * names the member. It also names the cluster, which a salvage replaces, so a forgotten value has no effect.
+ * The value of {@link #VARIABLE} that salvages one member during its start. All pods of a StatefulSet get the same
+ * value, so it names the member. It also names the cluster, which a salvage replaces, so a forgotten value has no
+ * effect.
  */
 public record SalvageRequest(String name, long clusterId) {
     public static final String VARIABLE = "QUORLITE_SALVAGE";
@@ -18,8 +19,8 @@ public record SalvageRequest(String name, long clusterId) {
     }
 
     /**
-     * Returns the value that accepts the losses. With other voters, the value names the end of the log. If those voters repair the
-     * member instead, its log grows, so a forgotten value cannot split the cluster later.
+     * Returns the value that accepts the losses. With other voters, the value names the end of the log. If those voters
+     * repair the member instead, its log grows, so a forgotten value cannot split the cluster later.
      */
     public String acceptingLoss(boolean hasOtherVoters, long lastIndex) {
         return lossless() + "+accept-data-loss" + (hasOtherVoters ? "-at-" + lastIndex : "");

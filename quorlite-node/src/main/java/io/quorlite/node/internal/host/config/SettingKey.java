@@ -256,7 +256,10 @@ public enum SettingKey {
     private final String defaultValue;
     private final String description;
 
-    /** @param usage the command-line option and the label of its value, such as {@code --quota SIZE}; empty if there is no option */
+    /**
+     * @param usage the command-line option and the label of its value, such as {@code --quota SIZE}; empty if there is
+     *     no option
+     */
     SettingKey(String path, String usage, String defaultValue, String description) {
         this.path = path;
         int space = usage.indexOf(' ');
@@ -395,7 +398,10 @@ public enum SettingKey {
         return valueLabel;
     }
 
-    /** Returns the default for the help, or an empty string if there is none. Some defaults depend on the host or the command. */
+    /**
+     * Returns the default for the help, or an empty string if there is none. Some defaults depend on the host or the
+     * command.
+     */
     public String defaultText() {
         return switch (this) {
             case NAME -> "the host name; 'default' for run";

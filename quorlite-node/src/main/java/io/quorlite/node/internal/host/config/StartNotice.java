@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells commands what a starting node waits for, while that node has no admin socket. The node locks the file, so the notice
- * of a killed process does not count. Thread-safe.
+ * Tells commands what a starting node waits for, while that node has no admin socket. The node locks the file, so the
+ * notice of a killed process does not count. Thread-safe.
  */
 public final class StartNotice {
     static final String FILE = "waiting";

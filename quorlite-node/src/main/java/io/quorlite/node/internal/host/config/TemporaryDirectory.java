@@ -41,8 +41,8 @@ public final class TemporaryDirectory implements Closeable {
 
     /**
      * The random names of the directories that this process uses. Their lock files must not be opened again: POSIX
-     * releases a process's lock when the process closes any descriptor of the file. Unlike a path, a name does not depend
-     * on the link or mount through which the parent is reached.
+     * releases a process's lock when the process closes any descriptor of the file. Unlike a path, a name does not
+     * depend on the link or mount through which the parent is reached.
      */
     private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An HTTP/1 response whose head has been read, and whose body is still in the stream. Chunked encoding is not supported,
- * because the admin API and the peer port never use it. The methods block.
+ * An HTTP/1 response whose head has been read, and whose body is still in the stream. Chunked encoding is not
+ * supported, because the admin API and the peer port never use it. The methods block.
  *
  * @param length the Content-Length, or -1 if there is none; the body then counts as empty
  * @param head the status line and the headers, in lower case

@@ -32,7 +32,9 @@ public record KubernetesKey(
         return of(DEFAULT_PREFIX, key);
     }
 
-    /** Parses a key of the API server with the given prefix, which ends with a slash. Returns null for any other key. */
+    /**
+     * Parses a key of the API server with the given prefix, which ends with a slash. Returns null for any other key.
+     */
     public static @Nullable KubernetesKey of(String prefix, String key) {
         if (!key.startsWith(prefix)) {
             return null;

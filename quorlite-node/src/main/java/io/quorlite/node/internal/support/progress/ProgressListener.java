@@ -1,6 +1,9 @@
 package io.quorlite.node.internal.support.progress;
 
-/** A listener for the steps of a long operation. Scripts may depend on a step's {@code phase}, but not on its label or text. */
+/**
+ * A listener for the steps of a long operation. Scripts may depend on a step's {@code phase}, but not on its label or
+ * text.
+ */
 public interface ProgressListener {
     /** Reports a completed step whose phase is also its label. */
     default void done(String label, String text) {

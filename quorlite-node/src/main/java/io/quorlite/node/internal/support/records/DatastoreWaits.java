@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Waits for datastore operations with a timeout, and converts their failures to errors for operators. All methods block. */
+/**
+ * Waits for datastore operations with a timeout, and converts their failures to errors for operators. All methods
+ * block.
+ */
 public final class DatastoreWaits {
     /** Longer than the datastore's request timeout, so that the datastore normally reports a failure first. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -46,7 +49,10 @@ public final class DatastoreWaits {
         }
     }
 
-    /** Returns the result of an operation like {@link #awaitResult}, for background tasks that retry after an {@link IOException}. */
+    /**
+     * Returns the result of an operation like {@link #awaitResult}, for background tasks that retry after an
+     * {@link IOException}.
+     */
     public static <T> T awaitOrThrowIo(CompletableFuture<T> future, String what) throws IOException {
         try {
             return awaitResult(future, what);
@@ -109,7 +115,9 @@ public final class DatastoreWaits {
         };
     }
 
-    /** Polls until the condition holds, and throws an {@link AgentException} that names {@code what} after 30 seconds. */
+    /**
+     * Polls until the condition holds, and throws an {@link AgentException} that names {@code what} after 30 seconds.
+     */
     public static void await(String what, BooleanSupplier condition) throws InterruptedException {
         if (!waitUntil(condition)) {
             throw timeout("waiting for " + what);

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower that knows its leader for one status read and then forgets the leader, as can happen just after an election. */
+/**
+ * A follower that knows its leader for one status read and then forgets the leader, as can happen just after an
+ * election.
+ */
 class LeaderRouteTest {
     private static final long LEADER = 2;
 

@@ -44,7 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Compares {@code docs/reference/admin-api.yaml} with a node's routing table and with the records that the API serializes. */
+/**
+ * Compares {@code docs/reference/admin-api.yaml} with a node's routing table and with the records that the API
+ * serializes.
+ */
 @Timeout(120)
 class OpenApiTest {
     private static final Path FILE = Path.of("../docs/reference/admin-api.yaml");

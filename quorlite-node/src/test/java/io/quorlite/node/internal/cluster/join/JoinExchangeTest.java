@@ -210,7 +210,10 @@ class JoinExchangeTest {
         assertThat(cluster.admissions.tokens().get(token.id()).uses()).hasSize(1);
     }
 
-    /** A member closes a connection whose handshake is slow, as the first handshake of a new JVM on an overloaded host can be. */
+    /**
+     * A member closes a connection whose handshake is slow, as the first handshake of a new JVM on an overloaded host
+     * can be.
+     */
     @Test
     void retriesHandshakeThatMemberClosed() throws Exception {
         Server server = serve(cluster.security.tls(), 0);

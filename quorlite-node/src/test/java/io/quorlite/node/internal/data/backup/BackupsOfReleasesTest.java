@@ -51,7 +51,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Every kind of backup that a node of release 0.3 or later wrote restores with all its data. {@code README.md} next to {@code release-0.3.zip} describes the fixtures. */
+/**
+ * Every kind of backup that a node of release 0.3 or later wrote restores with all its data. {@code README.md} next to
+ * {@code release-0.3.zip} describes the fixtures.
+ */
 @Timeout(120)
 class BackupsOfReleasesTest {
     static final List<String> RELEASES = List.of("0.3", "0.4", "0.5");
@@ -289,7 +292,10 @@ class BackupsOfReleasesTest {
         return rows;
     }
 
-    /** Fails the test if the replay warns, for example because a state hash differs from the one that the release recorded. */
+    /**
+     * Fails the test if the replay warns, for example because a state hash differs from the one that the release
+     * recorded.
+     */
     private static final class FailOnWarning implements Recovery.Listener {
         @Override
         public void step(String text, long done, long total) {}

@@ -146,8 +146,8 @@ record BackupTimeline(BackupTarget target, int number) {
     }
 
     /**
-     * Returns the base backups, and the segments from the one that continues {@code base} to the one with the entry {@code toIndex}. Lists little
-     * more than those segments, however long the timeline is.
+     * Returns the base backups, and the segments from the one that continues {@code base} to the one with the entry
+     * {@code toIndex}. Lists little more than those segments, however long the timeline is.
      */
     Chains chainsFrom(List<ChainLink> bases, ChainLink base, long toIndex) throws IOException {
         List<ChainLink> links = new ArrayList<>();

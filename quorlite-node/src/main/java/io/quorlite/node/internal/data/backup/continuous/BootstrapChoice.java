@@ -128,7 +128,10 @@ public final class BootstrapChoice {
                 + "-" + state + "-" + index + ".";
     }
 
-    /** Returns the advice for an operator who wants an empty cluster. {@code listed} is null if the target is unreadable. */
+    /**
+     * Returns the advice for an operator who wants an empty cluster. {@code listed} is null if the target is
+     * unreadable.
+     */
     public static String emptyAdvice(@Nullable BootstrapChoice listed) {
         return "To start without that data, " + SET + EMPTY
                 + (listed != null && listed.emptySpent ? "-" + listed.state : "") + ".";

@@ -108,7 +108,9 @@ record Branch(
         return other.number() != number() && covers.getOrDefault(other.number(), 0L) < other.lastIndex();
     }
 
-    /** Returns the timelines among {@code branches} that have a base backup, and that none of the others has replaced. */
+    /**
+     * Returns the timelines among {@code branches} that have a base backup, and that none of the others has replaced.
+     */
     static List<Branch> candidates(List<Branch> branches) {
         List<Branch> restorable =
                 branches.stream().filter(one -> one.last != null).toList();

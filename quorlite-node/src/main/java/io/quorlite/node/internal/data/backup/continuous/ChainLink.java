@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A base backup or a segment, as its object name describes it.
  *
- * @param firstIndex the first log entry of a segment; 0 for a base backup, which includes all entries up to {@code lastIndex}
+ * @param firstIndex the first log entry of a segment; 0 for a base backup, which includes all entries up to
+ *     {@code lastIndex}
  * @param millis the time of the last entry
  * @param revision the revision after the last entry
  */

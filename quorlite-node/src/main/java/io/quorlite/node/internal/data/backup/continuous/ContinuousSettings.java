@@ -39,7 +39,8 @@ public record ContinuousSettings(
     private static final Duration RETENTION_MAX = Duration.ofDays(366);
 
     /**
-     * Reads the settings from a configuration, or returns null if no target is set. Relative paths are resolved against {@code dataDirectory}.
+     * Reads the settings from a configuration, or returns null if no target is set. Relative paths are resolved against
+     * {@code dataDirectory}.
      *
      * @throws io.quorlite.node.internal.support.error.AgentException if a setting is invalid
      */

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param pendingSeconds the age of the oldest change whose upload is overdue; 0 if there is none
  * @param failure why the latest upload failed; null if it succeeded
  * @param timeline the number of the cluster's timeline in the target
- * @param settings the cluster's settings that differ from their defaults; null from release 0.3, as is {@code nodeProblems}
+ * @param settings the cluster's settings that differ from their defaults; null from release 0.3, as is
+ *     {@code nodeProblems}
  * @param nodeProblems the nodes that could not upload, or whose passphrase file or clock is wrong
  * @param drill null if drills are off and none was run by hand
  * @param fork why a restore cannot choose between this cluster's timeline and another one; null if it can

@@ -57,8 +57,8 @@ final class ForkWatch {
     }
 
     /**
-     * Starts a probe if one is due. The leader probes too, because an idle cluster replaces no lost uploader, and so does
-     * a node that has to record its {@link BootstrapChoice} as spent.
+     * Starts a probe if one is due. The leader probes too, because an idle cluster replaces no lost uploader, and so
+     * does a node that has to record its {@link BootstrapChoice} as spent.
      */
     void tick(UploadState shared, boolean uploading, long nanos) {
         UploadState.Progress progress = shared.progress();

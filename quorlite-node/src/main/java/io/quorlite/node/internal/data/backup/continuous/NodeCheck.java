@@ -17,9 +17,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that this node could upload, and publishes the reason if it could not, so that the status can name the node. The check also loads the
- * target's client and derives the key, which on a busy machine would otherwise delay a takeover by many seconds. Confined to the thread of the
- * {@link UploadLoop}.
+ * Checks that this node could upload, and publishes the reason if it could not, so that the status can name the node.
+ * The check also loads the target's client and derives the key, which on a busy machine would otherwise delay a
+ * takeover by many seconds. Confined to the thread of the {@link UploadLoop}.
  */
 final class NodeCheck {
     /**

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param history the history ID of a timeline, which entitles the cluster to the target. If that timeline is the
  *     newest, the cluster begins another
- * @param covers see {@link BackupTimeline#covers}; null for a history ID alone, which covers all timelines if it names the
- *     newest
+ * @param covers see {@link BackupTimeline#covers}; null for a history ID alone, which covers all timelines if it names
+ *     the newest
  */
 public record Predecessors(String history, @Nullable Map<Integer, Long> covers) {
     private static final Pattern COVERED = Pattern.compile("\\.t(\\d{1,6})-(\\d{1,18})");

@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 
-/** Deletes the expired objects of the cluster's timeline, and merges its older segments. Deletes the
- * older timelines after they have expired. One call at a time. */
+/**
+ * Deletes the expired objects of the cluster's timeline, and merges its older segments. Deletes the older timelines
+ * after they have expired. One call at a time.
+ */
 final class Pruner {
     private static final Logger log = Loggers.getLogger(Pruner.class);
 
@@ -36,7 +38,10 @@ final class Pruner {
     /** The minimum number of segments in one merge. Merging fewer is not worth the requests to the target. */
     private static final int MERGED_SEGMENTS_MIN = 4;
 
-    /** The limit for the segments that one call lists for merging. It covers more than a day, and keeps a backlog from delaying base backups. */
+    /**
+     * The limit for the segments that one call lists for merging. It covers more than a day, and keeps a backlog from
+     * delaying base backups.
+     */
     private static final int EXAMINED_MAX = 20_000;
 
     private static final int DELETE_BATCH = 1_000;
@@ -113,7 +118,10 @@ final class Pruner {
         }
     }
 
-    /** Deletes the objects that the base backup at {@code index} supersedes: base backups first, so that an interruption leaves no chain with a gap. */
+    /**
+     * Deletes the objects that the base backup at {@code index} supersedes: base backups first, so that an interruption
+     * leaves no chain with a gap.
+     */
     private static void deleteBefore(BackupTimeline timeline, List<ChainLink> bases, long index) throws IOException {
         List<String> expiredBases = bases.stream()
                 .filter(base -> base.lastIndex() < index)

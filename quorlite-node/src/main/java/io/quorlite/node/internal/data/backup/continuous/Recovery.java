@@ -26,7 +26,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Rebuilds an ordinary backup file of any moment from a continuous backup. Never writes to the target. Not thread-safe. */
+/**
+ * Rebuilds an ordinary backup file of any moment from a continuous backup. Never writes to the target. Not thread-safe.
+ */
 public final class Recovery {
     /** Receives the progress of a recovery. */
     public interface Listener {
@@ -187,7 +189,10 @@ public final class Recovery {
         return lastRevision;
     }
 
-    /** Returns the CA of the timeline that was rebuilt, or else of the newest timeline. Returns null if the timeline does not carry a CA. */
+    /**
+     * Returns the CA of the timeline that was rebuilt, or else of the newest timeline. Returns null if the timeline
+     * does not carry a CA.
+     */
     public byte @Nullable [] clusterCa() throws IOException {
         try {
             return envelope.encrypts() ? chosen.timeline().clusterCa(envelope) : null;
@@ -202,7 +207,8 @@ public final class Recovery {
      * Writes the state at {@code point} as a backup file.
      *
      * @param file a new file in a private directory, which also takes the temporary files
-     * @throws AgentException if the point is outside the backup or ambiguous, or a missing or corrupt object makes it unreachable
+     * @throws AgentException if the point is outside the backup or ambiguous, or a missing or corrupt object makes it
+     *     unreachable
      */
     public Result rebuild(RecoveryPoint point, Path file) throws IOException {
         RecoveryPoint placed = point;
@@ -229,8 +235,8 @@ public final class Recovery {
     }
 
     /**
-     * Returns the effect of continuing the target with the result of {@link #rebuild}. A restore of an earlier point drops
-     * all later changes. Only a named timeline also drops the changes that an older timeline still has to offer.
+     * Returns the effect of continuing the target with the result of {@link #rebuild}. A restore of an earlier point
+     * drops all later changes. Only a named timeline also drops the changes that an older timeline still has to offer.
      */
     public Replacement replacement(Result result) throws IOException {
         boolean named = options.timeline != 0;

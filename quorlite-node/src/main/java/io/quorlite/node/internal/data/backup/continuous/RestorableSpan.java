@@ -29,7 +29,10 @@ public record RestorableSpan(
         Instant latest,
         long lastRevision,
         List<String> caveats) {
-    /** Lists the ranges of a target, oldest first. More than one range in a timeline means a gap. Empty if the target has no restorable continuous backup. */
+    /**
+     * Lists the ranges of a target, oldest first. More than one range in a timeline means a gap. Empty if the target
+     * has no restorable continuous backup.
+     */
     public static List<RestorableSpan> in(BackupTarget target) throws IOException {
         List<RestorableSpan> all = new ArrayList<>();
         List<Branch> branches = Branch.allIn(target);

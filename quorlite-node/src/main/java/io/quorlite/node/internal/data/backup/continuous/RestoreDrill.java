@@ -89,7 +89,10 @@ public final class RestoreDrill {
         this.threads = threads;
     }
 
-    /** Starts a drill if one is due and this member is a follower, or the only member that makes backups. The first member to record its start runs the drill. */
+    /**
+     * Starts a drill if one is due and this member is a follower, or the only member that makes backups. The first
+     * member to record its start runs the drill.
+     */
     void tick(UploadState shared) {
         Duration interval = context.settings().drill();
         if (interval == null) {

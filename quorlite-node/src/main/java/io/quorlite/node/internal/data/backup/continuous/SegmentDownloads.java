@@ -17,11 +17,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Downloads and verifies a chain's segments ahead of their replay. A segment is unpacked completely before it is used, because its checksum is
- * at its end. Not thread-safe.
+ * Downloads and verifies a chain's segments ahead of their replay. A segment is unpacked completely before it is used,
+ * because its checksum is at its end. Not thread-safe.
  */
 final class SegmentDownloads implements AutoCloseable {
-    /** The number of segments that are downloaded at a time. Most are small, so the time of a request matters more than the bandwidth. */
+    /**
+     * The number of segments that are downloaded at a time. Most are small, so the time of a request matters more than
+     * the bandwidth.
+     */
     private static final int AHEAD = 6;
 
     private static final long CLOSE_SECONDS = 2;

@@ -76,7 +76,10 @@ record TargetMarker(int format, String cluster, String history, String id, boole
         return (GSON.toJson(this) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Throws the exceptions of {@link Envelope#unwrap} unless {@code envelope} has the passphrase with which the backup was started. */
+    /**
+     * Throws the exceptions of {@link Envelope#unwrap} unless {@code envelope} has the passphrase with which the backup
+     * was started.
+     */
     void requireKey(Envelope envelope) throws IOException {
         byte[] bytes;
         try {

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the cluster's timeline in the target, and begins one if the target is empty or the cluster descends from one of its timelines. Thread-safe. */
+/**
+ * Finds the cluster's timeline in the target, and begins one if the target is empty or the cluster descends from one of
+ * its timelines. Thread-safe.
+ */
 final class TimelineClaim {
 
     /**

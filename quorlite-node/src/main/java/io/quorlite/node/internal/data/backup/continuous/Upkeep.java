@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param timeline the timeline's number
  * @param mergedIndex the log entry up to which the segments have been merged
  * @param ages some of the base backups, oldest first
- * @param olderSinceMillis the value of {@link UploadState#runningMillis} since which older timelines age; null until a release that deletes them has run
+ * @param olderSinceMillis the value of {@link UploadState#runningMillis} since which older timelines age; null until a
+ *     release that deletes them has run
  */
 public record Upkeep(
         int timeline,
@@ -45,14 +46,20 @@ public record Upkeep(
         return new Upkeep(timeline, Math.max(mergedIndex, index), ages, olderSinceMillis);
     }
 
-    /** Returns whether this timeline covers the retention, and a whole retention has passed since any upgrade from release 0.4. */
+    /**
+     * Returns whether this timeline covers the retention, and a whole retention has passed since any upgrade from
+     * release 0.4.
+     */
     boolean supersedesOlderTimelines(long runningMillis, Duration retention) {
         return olderSinceMillis != null
                 && runningMillis - olderSinceMillis >= retention.toMillis()
                 && expiredIndex(runningMillis, retention) > 0;
     }
 
-    /** Returns the index of the newest base backup that is known to be older than the retention, or 0. No restore needs an object before it. */
+    /**
+     * Returns the index of the newest base backup that is known to be older than the retention, or 0. No restore needs
+     * an object before it.
+     */
     long expiredIndex(long runningMillis, Duration retention) {
         return ages.stream()
                 .filter(age -> runningMillis - age.runningMillis >= retention.toMillis())

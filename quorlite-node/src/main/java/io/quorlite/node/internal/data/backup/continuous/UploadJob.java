@@ -13,7 +13,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs one kind of upload in the background, one at a time, with a backoff after failures. Confined to the thread of the {@link UploadLoop}. */
+/**
+ * Runs one kind of upload in the background, one at a time, with a backoff after failures. Confined to the thread of
+ * the {@link UploadLoop}.
+ */
 final class UploadJob {
     private static final Logger log = Loggers.getLogger(UploadJob.class);
     private static final int PROBLEM_CHARS_MAX = 500;

@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A member's part in the continuous backup. As the uploader, it starts the uploads that are due and publishes the {@link UploadState}. Otherwise
- * it retains the log that is not yet uploaded, prepares for a takeover, and takes over if the published state stops changing while work remains.
- * The loop also drives the tasks that every member has: the {@link TimeMarker}, the {@link NodeCheck},
- * the {@link ForkWatch} and the {@link RestoreDrill}.
+ * A member's part in the continuous backup. As the uploader, it starts the uploads that are due and publishes the
+ * {@link UploadState}. Otherwise it retains the log that is not yet uploaded, prepares for a takeover, and takes over
+ * if the published state stops changing while work remains. The loop also drives the tasks that every member has: the
+ * {@link TimeMarker}, the {@link NodeCheck}, the {@link ForkWatch} and the {@link RestoreDrill}.
  *
- * <p>A member acts on its own copy of the state and never waits for the record to commit, so the last changes are uploaded even without a
- * quorum. The loop's thread does no network I/O, and the mutable fields belong to that thread.
+ * <p>A member acts on its own copy of the state and never waits for the record to commit, so the last changes are
+ * uploaded even without a quorum. The loop's thread does no network I/O, and the mutable fields belong to that thread.
  */
 final class UploadLoop {
     private static final Logger log = Loggers.getLogger(UploadLoop.class);
@@ -224,7 +224,10 @@ final class UploadLoop {
         return now - workNanos >= delay.toNanos() && now - leaveToOthersNanos >= 0;
     }
 
-    /** Returns the members in the order in which they take over. The leader comes last, because it is the busiest member. */
+    /**
+     * Returns the members in the order in which they take over. The leader comes last, because it is the busiest
+     * member.
+     */
     private List<String> candidates() {
         long leader = store.recentReplication().leaderId();
         return BackupMembers.of(store).stream()

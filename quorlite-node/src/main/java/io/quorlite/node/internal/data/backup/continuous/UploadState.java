@@ -17,15 +17,17 @@ import org.jspecify.annotations.Nullable;
  * The state of the continuous backup. The uploader publishes it as a system record, so that every member can report it,
  * retains the log that is not yet uploaded, and can take over.
  *
- * @param history a random ID of this cluster's Raft log. A cluster ID alone does not suffice, because the etcd command derives it from its flags
- * @param parent the history ID that this history has forked from, which entitles it to a new timeline in that history's target; null if none
+ * @param history a random ID of this cluster's Raft log. A cluster ID alone does not suffice, because the etcd command
+ *     derives it from its flags
+ * @param parent the history ID that this history has forked from, which entitles it to a new timeline in that history's
+ *     target; null if none
  * @param parentIndex the log index up to which this cluster has the changes in the parent's timeline; 0 if unknown
  * @param uploader null if no node uploads
  * @param progress null until an uploader has reached its target
  * @param failures the error texts of the tasks whose latest attempt failed
  * @param pendingSinceMillis the time of the oldest change whose upload is overdue; 0 if there is none
- * @param runningMillis the time for which uploaders have been running, by their steady clocks. Ages are measured in it, so that no wall clock can
- *     make an object expire
+ * @param runningMillis the time for which uploaders have been running, by their steady clocks. Ages are measured in it,
+ *     so that no wall clock can make an object expire
  */
 public record UploadState(
         String history,

@@ -37,7 +37,8 @@ record UploadTiming(Duration interval, Duration retention) {
      * default, and 1 s more for each rank.
      *
      * @param rank the member's place among the candidates other than the uploader, from 0
-     * @param hasLog whether the member's log still has the entries that are not uploaded; if not, other members go first
+     * @param hasLog whether the member's log still has the entries that are not uploaded; if not, other members go
+     *     first
      */
     Duration takeover(int rank, boolean hasLog) {
         return interval.plus(tick().multipliedBy(4L + 2L * rank))
@@ -111,8 +112,8 @@ record UploadTiming(Duration interval, Duration retention) {
     }
 
     /**
-     * Returns whether to take a base backup: if there is none, if restoring it would be cheaper than replaying the segments since the last one,
-     * or if old segments could otherwise not expire.
+     * Returns whether to take a base backup: if there is none, if restoring it would be cheaper than replaying the
+     * segments since the last one, or if old segments could otherwise not expire.
      *
      * @param runningMillis the current value of {@link UploadState#runningMillis}
      */

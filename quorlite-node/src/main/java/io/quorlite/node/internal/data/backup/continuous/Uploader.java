@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Adds objects to the cluster's timeline. Each operation blocks, and returns its effect on the {@link UploadState}. Two members may upload at the
- * same time without harm, because both write the same committed entries. Operations of different kinds may run concurrently.
+ * Adds objects to the cluster's timeline. Each operation blocks, and returns its effect on the {@link UploadState}. Two
+ * members may upload at the same time without harm, because both write the same committed entries. Operations of
+ * different kinds may run concurrently.
  */
 final class Uploader {
     private static final Logger log = Loggers.getLogger(Uploader.class);

@@ -49,7 +49,10 @@ final class EnvelopeCipher {
         this.iterations = iterations;
     }
 
-    /** Returns the header of every stream that this instance encrypts. Derives a key, unless this instance has already used one. */
+    /**
+     * Returns the header of every stream that this instance encrypts. Derives a key, unless this instance has already
+     * used one.
+     */
     EnvelopeHeader header() {
         return writingKey().header();
     }

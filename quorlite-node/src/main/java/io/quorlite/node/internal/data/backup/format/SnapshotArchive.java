@@ -31,8 +31,8 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compression formats in which other tools store an etcd snapshot or a backup. k3s and RKE2 write a zip archive with
- * one entry. The format is recognized by content, and no name in an archive is ever used as a path.
+ * The compression formats in which other tools store an etcd snapshot or a backup. k3s and RKE2 write a zip archive
+ * with one entry. The format is recognized by content, and no name in an archive is ever used as a path.
  */
 public enum SnapshotArchive {
     GZIP,

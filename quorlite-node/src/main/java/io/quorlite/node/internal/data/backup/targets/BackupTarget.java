@@ -15,8 +15,8 @@ import java.util.function.LongConsumer;
  * slashes. An object is visible only after it is complete and durable.
  *
  * <p>Thread-safe. Methods block, but fail with an {@link IOException} if the target stops responding. The exception's
- * message is written for an operator, and contains no secret. An interrupt ends a call, and stays set. Only a
- * directory on a hung network mount can block a call indefinitely.
+ * message is written for an operator, and contains no secret. An interrupt ends a call, and stays set. Only a directory
+ * on a hung network mount can block a call indefinitely.
  */
 public interface BackupTarget extends AutoCloseable {
     /** The maximum number of objects in one listing. */
@@ -42,10 +42,16 @@ public interface BackupTarget extends AutoCloseable {
         return objects;
     }
 
-    /** Lists the first {@code max} objects of {@link #list(String)} whose names sort after {@code after}. Fewer objects mean that none follows. */
+    /**
+     * Lists the first {@code max} objects of {@link #list(String)} whose names sort after {@code after}. Fewer objects
+     * mean that none follows.
+     */
     List<StoredObject> list(String folder, String after, int max) throws IOException;
 
-    /** Lists the folders directly in a folder, sorted by name. Each name starts with {@code folder}, and ends with a slash. */
+    /**
+     * Lists the folders directly in a folder, sorted by name. Each name starts with {@code folder}, and ends with a
+     * slash.
+     */
     List<String> folders(String folder) throws IOException;
 
     /**

@@ -3,7 +3,10 @@ package io.quorlite.node.internal.data.backup.targets;
 import java.net.URI;
 import java.util.regex.Pattern;
 
-/** Stands in for a host name with an underscore, such as a Compose service, which {@link URI} and the AWS SDK cannot parse. Requests name the host with hyphens instead, and connections go to the real name's addresses. Does no I/O. */
+/**
+ * Stands in for a host name with an underscore, such as a Compose service, which {@link URI} and the AWS SDK cannot
+ * parse. Requests name the host with hyphens instead, and connections go to the real name's addresses. Does no I/O.
+ */
 record HostAlias(URI original) {
     boolean isNeeded() {
         return original.getHost() == null

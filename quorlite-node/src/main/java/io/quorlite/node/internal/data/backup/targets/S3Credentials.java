@@ -24,8 +24,8 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
  * Finds the credentials and the profile for S3. The order is: a configured credentials file or profile, the variables
- * with keys, a web identity token,
- * the AWS files in the home directory, a container's credentials endpoint, and the EC2 instance's role.
+ * with keys, a web identity token, the AWS files in the home directory, a container's credentials endpoint, and the EC2
+ * instance's role.
  *
  * <p>The SDK's default chain is not used. It queries the instance metadata address on every host that has no
  * credentials, and it ignores a change to a file. Thread-safe.

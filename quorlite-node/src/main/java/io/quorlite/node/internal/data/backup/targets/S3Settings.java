@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach an S3 server. A null component is not set, so the AWS variable or the default applies. The variables
- * and files are checked only when a target is used, so that a node without S3 never fails because of them.
+ * How to reach an S3 server. A null component is not set, so the AWS variable or the default applies. The variables and
+ * files are checked only when a target is used, so that a node without S3 never fails because of them.
  *
  * @param pathStyle whether the bucket is part of the path; null to decide by the endpoint
  * @param proxy may contain a password
@@ -154,7 +154,10 @@ public record S3Settings(
         return url;
     }
 
-    /** Returns the configuration with which a node reaches the same server, even without this process's endpoint and region variables. */
+    /**
+     * Returns the configuration with which a node reaches the same server, even without this process's endpoint and
+     * region variables.
+     */
     public Map<SettingKey, String> asConfiguration() {
         Map<SettingKey, String> values = new EnumMap<>(SettingKey.class);
         values.put(

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/** An S3 target in an application that lacks the AWS SDK. Any node can set the cluster's target, so only the backups may fail, and not the start of the application. */
+/**
+ * An S3 target in an application that lacks the AWS SDK. Any node can set the cluster's target, so only the backups may
+ * fail, and not the start of the application.
+ */
 record TargetWithoutSdk(String url) implements BackupTarget {
     private TargetException missing() {
         return new TargetException(

@@ -36,9 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs three members through a seeded sequence of lost uploaders, wrong clocks, outages, rollbacks, trial restores
- * and a refounding, over about ten simulated days with a retention
- * of four. The verdict: a restore that succeeds equals the acknowledged history at its time, and no retained write with a sound time is out of reach.
+ * Runs three members through a seeded sequence of lost uploaders, wrong clocks, outages, rollbacks, trial restores and
+ * a refounding, over about ten simulated days with a retention of four. The verdict: a restore that succeeds equals the
+ * acknowledged history at its time, and no retained write with a sound time is out of reach.
  */
 @Timeout(1200)
 @RealTime
@@ -233,7 +233,10 @@ class BackupSimulationTest {
         }
     }
 
-    /** Copies all disks, runs until another base backup, puts the copies back, and writes past the old head while the target is down. */
+    /**
+     * Copies all disks, runs until another base backup, puts the copies back, and writes past the old head while the
+     * target is down.
+     */
     private void rollBack() throws Exception {
         List<KeyValue> image = history.lastEntry().getValue();
         stopAll();

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs a random history on three members, and compares restores to its revisions with the data that the cluster had at each of them. */
+/**
+ * Runs a random history on three members, and compares restores to its revisions with the data that the cluster had at
+ * each of them.
+ */
 @Timeout(1200)
 @RealTime
 @SafetyVerdict
@@ -38,7 +41,10 @@ class PointInTimeTest {
     /** How often each step occurs in a history. */
     private static final int ROUNDS = 2;
 
-    /** The number of randomly chosen revisions that are restored, besides the first one after each step. The whole share restores all. */
+    /**
+     * The number of randomly chosen revisions that are restored, besides the first one after each step. The whole share
+     * restores all.
+     */
     private static final int SAMPLES = 10;
 
     private enum Step {
@@ -164,7 +170,10 @@ class PointInTimeTest {
         }
     }
 
-    /** Stops the uploader with changes that it has not uploaded, and restarts its member after another member has uploaded them. */
+    /**
+     * Stops the uploader with changes that it has not uploaded, and restarts its member after another member has
+     * uploaded them.
+     */
     private void loseUploader() throws Exception {
         uploads.awaitUploaded(leader());
         String node = uploads.status(leader()).node();

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restores from a backup with a base backup at 14:00, and one change of keys and rows at each of 14:01, 14:02 and 14:03. */
+/**
+ * Restores from a backup with a base backup at 14:00, and one change of keys and rows at each of 14:01, 14:02 and
+ * 14:03.
+ */
 @Timeout(180)
 @RealTime
 @Full

@@ -23,10 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Restores an encrypted continuous backup of format 1, which every later release must replay to the same state. Never regenerate the fixture.
+ * Restores an encrypted continuous backup of format 1, which every later release must replay to the same state. Never
+ * regenerate the fixture.
  *
- * <p>Its base backup, of 14:00, has the key {@code a} and one row. At 14:01 a lease, the key {@code b} and a row were added; at 14:02 {@code a} was
- * deleted and the history compacted; at 14:03 a backup of 14:00 was restored, and the key {@code c} and a row were added.
+ * <p>Its base backup, of 14:00, has the key {@code a} and one row. At 14:01 a lease, the key {@code b} and a row were
+ * added; at 14:02 {@code a} was deleted and the history compacted; at 14:03 a backup of 14:00 was restored, and the key
+ * {@code c} and a row were added.
  */
 @Full
 class StoredContinuousBackupTest {
@@ -60,8 +62,9 @@ class StoredContinuousBackupTest {
     }
 
     /**
-     * Real nodes wrote the fixture; never regenerate it. Timeline 1 has the key {@code a}, then {@code b} from a run with the clock 30 days ahead,
-     * then {@code c} and {@code d}. A restore on a fresh host began timeline 2, which adds {@code e}.
+     * Real nodes wrote the fixture; never regenerate it. Timeline 1 has the key {@code a}, then {@code b} from a run
+     * with the clock 30 days ahead, then {@code c} and {@code d}. A restore on a fresh host began timeline 2, which
+     * adds {@code e}.
      */
     @Test
     void restoresTimelinesWithClockBreaksAndSettings() throws Exception {

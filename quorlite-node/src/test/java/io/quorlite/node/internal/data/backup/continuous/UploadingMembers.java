@@ -135,7 +135,10 @@ final class UploadingMembers implements AutoCloseable {
         return Objects.requireNonNull(loops.get(node)).drill();
     }
 
-    /** Waits until the log has the times of all changes by the clock of {@code leader}, so that moving the clock cannot affect them. */
+    /**
+     * Waits until the log has the times of all changes by the clock of {@code leader}, so that moving the clock cannot
+     * affect them.
+     */
     void awaitMarked(String leader) throws Exception {
         BackupContext context = Objects.requireNonNull(contexts.get(leader));
         // the member has stored and noted an entry once it has applied the next one
@@ -187,7 +190,9 @@ final class UploadingMembers implements AutoCloseable {
                 new ContinuousStatus("", "", null, null, 0, 0, null, 0, null, null, null, null));
     }
 
-    /** Waits until everything that {@code store} has applied can be restored. The newest write must be a write of a key. */
+    /**
+     * Waits until everything that {@code store} has applied can be restored. The newest write must be a write of a key.
+     */
     void awaitUploaded(Datastore store) throws Exception {
         long revision = get(store.checkLinearizable());
         await("the upload of revision " + revision, () -> {

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Packs backups with few PBKDF2 iterations. The default count costs seconds of CPU each time a test derives the key. */
+/**
+ * Packs backups with few PBKDF2 iterations. The default count costs seconds of CPU each time a test derives the key.
+ */
 public final class TestPacking {
     private static final int ITERATIONS = 10;
 
