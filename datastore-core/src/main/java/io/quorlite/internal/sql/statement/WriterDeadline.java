@@ -23,6 +23,7 @@ public final class WriterDeadline {
     private boolean running;
     private boolean replaying; // a replay is never interrupted, but can hang
     private boolean interrupted;
+    private boolean deposed;
 
     WriterDeadline(SQLiteConnection connection) {
         this.connection = connection;
@@ -48,6 +49,14 @@ public final class WriterDeadline {
     public synchronized void beginReplay() {
         setRunning(true);
         replaying = true;
+    }
+
+    /**
+     * Sets whether a former leader waits for the statement. The log waits too, so the statement's timeout no longer
+     * applies.
+     */
+    public synchronized void setDeposed(boolean waiting) {
+        deposed = waiting;
     }
 
     /** Returns whether a statement is running that may be interrupted. */
@@ -76,7 +85,7 @@ public final class WriterDeadline {
      * every second.
      */
     public synchronized void check() throws SQLException {
-        if (isOverdue()) {
+        if (isOverdue() || (running && deposed)) {
             overdueChecks++;
             interrupt();
         }
@@ -86,7 +95,7 @@ public final class WriterDeadline {
      * Returns whether the running statement has ignored its timeout, for example in a function that does not return.
      */
     public synchronized boolean isHung() {
-        return overdueChecks > graceChecks(nanosMax);
+        return overdueChecks > graceChecks(deposed ? 0 : nanosMax);
     }
 
     /** Returns for how many checks a statement may ignore its interrupt before it counts as hung. */

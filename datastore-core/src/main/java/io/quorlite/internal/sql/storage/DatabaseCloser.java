@@ -28,7 +28,7 @@ final class DatabaseCloser {
     private final OpenSessions sessions;
     private final DatabaseHealth health;
     private volatile CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
-    private volatile boolean graceUsed;
+    private volatile long usedNanos;
 
     DatabaseCloser(OnDemandDatabase file, ApplyQueue queue, OpenSessions sessions, DatabaseHealth health) {
         this.file = file;
@@ -42,9 +42,9 @@ final class DatabaseCloser {
         return released;
     }
 
-    /** Shortens the grace period, because a hung statement of another database has used it up. */
-    void skipGrace() {
-        graceUsed = true;
+    /** Shortens the grace period by the time that was spent on hung statements of other databases. */
+    void shortenGrace(long nanos) {
+        usedNanos = nanos;
     }
 
     /**
@@ -56,7 +56,9 @@ final class DatabaseCloser {
         if (!released.isDone()) {
             return;
         }
-        long graceNanos = graceUsed || file.hasHungWriter() || health.hasHungReader() ? POLL_NANOS : GRACE_NANOS;
+        long graceNanos = file.hasHungWriter() || health.hasHungReader()
+                ? POLL_NANOS
+                : Math.max(POLL_NANOS, GRACE_NANOS - usedNanos);
         queue.stop();
         file.abortApplying(graceNanos);
         queue.close();

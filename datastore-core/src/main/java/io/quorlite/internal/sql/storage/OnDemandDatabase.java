@@ -292,8 +292,10 @@ final class OnDemandDatabase {
             uses++;
         }
         try {
+            led.scheduler().deadline().setDeposed(true);
             led.scheduler().close();
         } finally {
+            led.scheduler().deadline().setDeposed(false);
             release();
         }
     }
@@ -323,10 +325,10 @@ final class OnDemandDatabase {
     /** Detects a query that ignores its cancellation. The database keeps serving while its WAL can grow. */
     void checkReaders() {
         OpenDatabase now = open;
-        health.setHungReader(now != null
-                && now.readers().checkCancelled() > WriterDeadline.graceChecks(environment.statementNanosMax()));
+        long checks = now == null ? 0 : now.readers().checkCancelled();
+        health.setHungReader(checks > WriterDeadline.graceChecks(environment.statementNanosMax()));
         if (now != null) {
-            now.replica().setHungReader(health.hasHungReader());
+            now.replica().setHungReader(checks > WriterDeadline.graceChecks(0)); // before it stalls more checkpoints
         }
     }
 

@@ -600,8 +600,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         return closer.released();
     }
 
-    /** Makes the closing of this database wait only briefly for its statements. */
-    void skipGrace() {
-        closer.skipGrace();
+    /** Shortens the time for which the closing of this database waits for its statements. */
+    void shortenGrace(long nanos) {
+        closer.shortenGrace(nanos);
     }
 }

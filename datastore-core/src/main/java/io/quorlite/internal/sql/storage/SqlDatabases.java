@@ -237,11 +237,11 @@ public final class SqlDatabases implements AutoCloseable {
      * applied log index.
      */
     public synchronized void replace(Map<Long, Path> copies) throws IOException {
-        boolean graceUsed = false;
+        long usedNanos = 0;
         for (Map.Entry<Long, Path> copy : copies.entrySet()) {
             SqlDatabase replaced = databases.remove(copy.getKey());
             if (replaced != null) {
-                graceUsed = closeInSeries(replaced, graceUsed, SqlDatabase::close);
+                usedNanos = closeInSeries(replaced, usedNanos, SqlDatabase::close);
             }
             dropped.await(copy.getKey());
             directory.create();
@@ -538,22 +538,21 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Closes one of several databases, which share one grace period for their statements. Returns whether that period
-     * is used up.
+     * Closes one of several databases, which share one grace period for their statements. Returns the part of that
+     * period that is used up.
      */
-    private static boolean closeInSeries(SqlDatabase database, boolean graceUsed, Consumer<SqlDatabase> close) {
-        if (graceUsed) {
-            database.skipGrace();
-        }
+    private static long closeInSeries(SqlDatabase database, long usedNanos, Consumer<SqlDatabase> close) {
+        long begunNanos = System.nanoTime();
+        database.shortenGrace(usedNanos);
         close.accept(database);
-        return graceUsed || !database.released().isDone();
+        return database.released().isDone() ? usedNanos : usedNanos + System.nanoTime() - begunNanos;
     }
 
     @Override
     public void close() {
-        boolean graceUsed = false;
+        long usedNanos = 0;
         for (SqlDatabase database : databases.values()) { // an online restore also closes, and keeps the old files
-            graceUsed = closeInSeries(database, graceUsed, stopped ? SqlDatabase::abandon : SqlDatabase::close);
+            usedNanos = closeInSeries(database, usedNanos, stopped ? SqlDatabase::abandon : SqlDatabase::close);
             released = CompletableFuture.allOf(released, database.released());
         }
         databases.clear();

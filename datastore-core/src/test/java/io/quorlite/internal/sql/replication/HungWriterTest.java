@@ -202,6 +202,7 @@ class HungWriterTest {
                     return true;
                 });
                 assertThat(ticks.get(15, TimeUnit.SECONDS)).isTrue();
+                await("a report long before the statement's timeout", () -> isReported(hung));
             } finally {
                 released.countDown();
             }
