@@ -47,7 +47,7 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
                 return false;
             }
             return !ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", context.getClassLoader())
-                    || Stream.of("url", "jndi-name")
+                    || Stream.of("url", "hikari.jdbc-url", "jndi-name")
                             .allMatch(key -> context.getEnvironment()
                                     .getProperty("spring.datasource." + key, "")
                                     .isBlank());

@@ -142,6 +142,9 @@ class ConventionsTest {
             assertThatThrownBy(() -> start(production, "directory=" + folder.resolve("other")))
                     .hasMessageContaining("quorlite.settings.listen");
         }
+        assertThatThrownBy(() -> start(production, "spring.datasource.hikari.jdbc-url=jdbc:sqlite::memory:")
+                        .close())
+                .hasStackTraceContaining("Failed to determine");
         try (var app = start(production, URL, "enabled=false")) {
             assertThat(app.getBeanNamesForType(QuorliteNode.class)).isEmpty();
         }
