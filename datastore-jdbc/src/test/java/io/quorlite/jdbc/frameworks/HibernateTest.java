@@ -126,6 +126,9 @@ public class HibernateTest extends FrameworkTest {
         }
         assertThat(warnings.toString())
                 .contains("Ticket.expires", "unique constraint on [hall, seat]", "foreign key on [next_id]");
+        run(
+                database,
+                "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 10000) INSERT INTO Ticket(id) SELECT -i FROM n");
         assertThatThrownBy(() ->
                         factory(new QuorliteDataSource(source, Map.of("date_class", "iso")), Ticket.class, "none"))
                 .hasStackTraceContaining("Ticket.expires");

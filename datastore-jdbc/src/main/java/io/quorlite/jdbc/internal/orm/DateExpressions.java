@@ -3,6 +3,7 @@ package io.quorlite.jdbc.internal.orm;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.TimeZone;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.hibernate.metamodel.mapping.JdbcMapping;
@@ -212,6 +213,12 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
     }
 
     private ZoneId zone(@Nullable Kind kind) {
+        if (kind == Kind.UTC_TIME
+                && storage.dateClass() != DateStorage.DateClass.ISO
+                && TimeZone.getDefault().getOffset(0) != 0) {
+            throw new IllegalArgumentException(
+                    "Quorlite cannot compute with an OffsetTime, because Hibernate stores it shifted by the JVM's zone; use date_class=iso");
+        }
         return kind == Kind.INSTANT || kind == Kind.UTC_TIME
                 ? ZoneOffset.UTC
                 : kind == Kind.DATE ? ZoneId.systemDefault() : localZone;

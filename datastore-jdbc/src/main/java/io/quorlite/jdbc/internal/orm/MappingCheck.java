@@ -112,10 +112,12 @@ public final class MappingCheck implements Integrator {
                     || DateExpressions.Kind.of(value.resolve().getJdbcType().getDefaultSqlTypeCode()) == null) {
                 continue;
             }
-            try (PreparedStatement sample = connection.prepareStatement(
-                    "SELECT 1 FROM (SELECT `%s` v FROM `%s` LIMIT 10000) WHERE v %s '' LIMIT 1"
-                            .formatted(column.getName(), table.getName(), dates.isNumeric() ? ">" : "<"))) {
-                if (sample.executeQuery().next()) {
+
+            for (String order : List.of("", "ORDER BY rowid DESC")) {
+                if (hasRow(
+                        connection,
+                        "SELECT 1 FROM (SELECT `%s` v FROM `%s` %s LIMIT 5000) WHERE v %s '' LIMIT 1"
+                                .formatted(column.getName(), table.getName(), order, dates.isNumeric() ? ">" : "<"))) {
                     String message = "column " + table.getName() + "." + column.getName()
                             + " has dates that do not match date_class=" + dates.dateClass()
                             + ", so they compare and sort wrongly; convert them as docs/guides/spring.md describes";
@@ -123,10 +125,17 @@ public final class MappingCheck implements Integrator {
                         throw new HibernateException(message);
                     }
                     warn(message); // earlier releases started with such data
+                    break;
                 }
-            } catch (SQLSyntaxErrorException missing) {
-                // a script may create the table or column later
             }
+        }
+    }
+
+    private static boolean hasRow(Connection connection, String query) throws SQLException {
+        try (PreparedStatement sample = connection.prepareStatement(query)) {
+            return sample.executeQuery().next();
+        } catch (SQLSyntaxErrorException missing) {
+            return false; // the table has no rowid, or a script creates the table or column later
         }
     }
 

@@ -5,6 +5,7 @@ import java.sql.Types;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.hibernate.boot.Metadata;
+import org.hibernate.boot.model.TypeContributions;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
 import org.hibernate.community.dialect.SQLiteDialect;
 import org.hibernate.dialect.Dialect;
@@ -18,6 +19,7 @@ import org.hibernate.mapping.ForeignKey;
 import org.hibernate.mapping.Table;
 import org.hibernate.mapping.UniqueKey;
 import org.hibernate.query.sqm.CastType;
+import org.hibernate.service.ServiceRegistry;
 import org.hibernate.sql.ast.SqlAstTranslator;
 import org.hibernate.sql.ast.SqlAstTranslatorFactory;
 import org.hibernate.sql.ast.spi.StandardSqlAstTranslatorFactory;
@@ -55,6 +57,14 @@ final class QuorliteDialect extends SQLiteDialect {
                 return new QueryTranslator<>(factory, statement, dates);
             }
         };
+    }
+
+    @Override
+    public void contributeTypes(TypeContributions types, ServiceRegistry services) {
+        super.contributeTypes(types, services);
+        if (dates.dateClass() == DateStorage.DateClass.ISO) { // the other forms must match the stored values
+            types.contributeJdbcType(new UtcTimeType());
+        }
     }
 
     @Override

@@ -53,6 +53,10 @@ class SpringDataIT {
         assumeTrue(
                 Files.exists(BUILT.resolve("complete")), "the application is not built; run .ci/build-spring-example");
         String manual = Files.readString(ROOT.resolve("docs/guides/spring.md"));
+        assertThat(ROOT.resolve(
+                        "testing/system-tests/src/test/spring-data/src/main/java/comparison/DateConversion.java"))
+                .content()
+                .containsIgnoringWhitespaces(manual.replaceFirst("(?s).*```java(.*?)```.*", "$1"));
         String address = "127.0.0.1:" + FreePorts.draw(1).get(0);
         start(
                 "node.log",

@@ -1,6 +1,11 @@
 package comparison;
 
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.JDBCType;
+import java.sql.SQLException;
+import java.util.Calendar;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
@@ -9,15 +14,16 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.data.jpa.test.autoconfigure.DataJpaTest;
 import org.springframework.boot.jdbc.test.autoconfigure.JdbcTest;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.context.TestContextManager;
 
-/** Prints each result in which Quorlite differs from H2. The arguments are a node's JDBC URL without the database, and the manual's conversion of dates. */
+/**
+ * Prints each result in which Quorlite differs from H2. The arguments are a node's JDBC URL without the database, and
+ * the manual's statement for text dates.
+ */
 @SpringBootApplication
 public class Comparison {
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException, SQLException {
         Map<String, String> expected = observe("--quorlite.enabled=false");
         expected.forEach((name, result) -> {
             if (result.startsWith("error") && !name.startsWith("[")
@@ -49,13 +55,22 @@ public class Comparison {
     }
 
     /** Converts the integer dates, and reads them in another zone. */
-    private static void convert(String url, String script, Map<String, String> expected) throws IOException {
-        JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url + "?connectTimeout=60"));
-        for (String column : List.of("touched", "shifted", "zoned", "shifted_time")) {
-            sql.execute(script.replace("expires", column));
-        }
-        for (String column : List.of("touched_here", "legacy", "calendar")) {
-            sql.execute(script.replace("starts", column));
+    private static void convert(String url, String script, Map<String, String> expected)
+            throws IOException, SQLException {
+        try (Connection iso = DriverManager.getConnection(url + "?connectTimeout=60&date_class=iso")) {
+            iso.createStatement().execute("UPDATE item SET starts = datetime(starts / 1000, 'unixepoch') WHERE id = 1");
+            iso.createStatement().execute(script.replace("created", "starts"));
+            Calendar local = Calendar.getInstance();
+            Calendar utc = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
+            DateConversion.convert(iso, "item", "born", JDBCType.DATE, local);
+            DateConversion.convert(iso, "item", "opens", JDBCType.TIME, local);
+            DateConversion.convert(iso, "item", "shifted_time", JDBCType.TIME, local);
+            for (String column : List.of("expires", "touched", "shifted", "zoned")) {
+                DateConversion.convert(iso, "item", column, JDBCType.TIMESTAMP, utc);
+            }
+            for (String column : List.of("starts", "touched_here", "legacy", "calendar")) {
+                DateConversion.convert(iso, "item", column, JDBCType.TIMESTAMP, local);
+            }
         }
         TimeZone.setDefault(TimeZone.getTimeZone("Pacific/Honolulu"));
         try (var beans = SpringApplication.run(Comparison.class, remote(url, "iso", "validate"))) {
@@ -65,6 +80,7 @@ public class Comparison {
                     "starts",
                     "expires",
                     "zoned",
+                    "shiftedTime",
                     "legacy",
                     "where born = :date",
                     "where opens = {t '23:30:15'}",

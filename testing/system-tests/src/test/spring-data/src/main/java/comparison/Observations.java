@@ -54,7 +54,7 @@ final class Observations {
     Map<String, String> collect() throws IOException {
         transaction.executeWithoutResult(status -> Stream.of(
                         new Item("banana", 1, "10.00", WINTER),
-                        new Item("a_b ", 2, "12.50", LocalDateTime.parse("2021-07-01T00:00")),
+                        new Item("a_b ", 2, "12.50", LocalDateTime.parse("2040-03-20T00:00")),
                         new Item("Bar", 3, "-0.75", LocalDateTime.parse("1965-12-31T12:00:59")),
                         new Item("past", 4, "117.25", NOW.minusHours(1)),
                         new Item("soon", 5, "3", NOW.plusHours(1)),
@@ -149,6 +149,11 @@ final class Observations {
         observe(
                 "[Nested transactions] changed read",
                 () -> List.of(find(1).name, transaction.execute(status -> find(1).hall = 2), find(3).name));
+        observe(
+                "OffsetTime as a parameter",
+                () -> entities.createQuery("select count(*) from Item where shiftedTime = ?1")
+                        .setParameter(1, find(1).shiftedTime)
+                        .getResultList());
         observe("[Checks] length", () -> save(new Item("x".repeat(21), 7, "1", WINTER)).name);
         observe("[Offsets] kept", () -> find(1).shiftedTime.getOffset().getId());
         observe(
