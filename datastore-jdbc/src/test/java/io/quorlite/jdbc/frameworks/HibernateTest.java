@@ -3,6 +3,7 @@ package io.quorlite.jdbc.frameworks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.SessionSource;
@@ -23,17 +24,23 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.hibernate.community.dialect.SQLiteDialect;
 import org.hibernate.exception.ConstraintViolationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Full
 @JdkSensitive
@@ -138,6 +145,78 @@ public class HibernateTest extends FrameworkTest {
                 .hasMessageContaining("UNIQUE");
         assertThatThrownBy(() -> run(database, "INSERT INTO Ticket(id, hall, seat, next_id) VALUES (1, 1, 1, 7)"))
                 .hasMessageContaining("FOREIGN KEY");
+    }
+
+    @Entity(name = "Visit")
+    static class Visit {
+        @Id
+        Integer id;
+
+        LocalDateTime began;
+        LocalDateTime ended;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"America/New_York, integer", "Asia/Tokyo, integer", "UTC, real", "Asia/Tokyo, text"})
+    void comparesAndSortsUtcTextOfEarlierReleaseBesideNewDates(String zone, String dateClass, @TempDir Path temp)
+            throws SQLException {
+        TimeZone original = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        try {
+            DataSource database = new QuorliteDataSource(database(temp), Map.of("date_class", dateClass));
+            run(database, """
+    CREATE TABLE Visit(id integer PRIMARY KEY, began timestamp, ended timestamp);
+    INSERT INTO Visit(id, began) VALUES (1, '2001-01-01 00:00:00'), (2, datetime('now', '-150 minutes')),
+      (3, NULL), (4, datetime('now', '+150 minutes'))""");
+            try (SessionFactory factory = factory(database, Visit.class, "none")) {
+                factory.inTransaction(session -> {
+                    session.createMutationQuery("update Visit set began = current_timestamp where id = 3")
+                            .executeUpdate();
+                    session.createMutationQuery("update Visit set ended = current_timestamp")
+                            .executeUpdate();
+                    session.createMutationQuery("update Visit set began = coalesce(began, current_timestamp)")
+                            .executeUpdate();
+                    assertIds(session, """
+    123 where began <= current_timestamp
+    123 where began + 1 second < local datetime + 1 minute
+    123 where coalesce(began, ended) <= current_timestamp
+    2 where (current_timestamp - began) by second between 3600 and 14000
+    123 where began <= ended
+    1 where began = {ts '2001-01-01 00:00:00'}
+    1 where began = coalesce({ts '2001-01-01 00:00:00'}, began)
+    2 where began = (select min(began) from Visit where id > 1)
+    3 where began = (select max(began) from Visit where id < 4)
+    123 where began not in (select max(began) from Visit)
+    1234 where (id, began) in (select id, max(began) from Visit group by id)
+    4 join (select max(began) m from Visit) x on began = x.m
+    4 group by id having max(began) > current_timestamp
+    4321 order by began desc
+    4321 order by (began, id) desc
+    1234 order by b""");
+                    session.createMutationQuery("update Visit set ended = began + 1 hour")
+                            .executeUpdate();
+                    assertIds(session, "1234 where ended between began and began + 2 hour");
+                    assertThat(session.createQuery("select min(began) from Visit", LocalDateTime.class)
+                                    .getSingleResult())
+                            .isEqualTo("2001-01-01T00:00");
+                });
+            }
+        } finally {
+            TimeZone.setDefault(original);
+        }
+    }
+
+    /** Checks lines that have the expected IDs and the clauses of a query. */
+    private static void assertIds(Session session, String lines) {
+        assertSoftly(softly -> lines.lines()
+                .map(line -> line.split(" ", 2))
+                .forEach(line -> softly.assertThat(
+                                session.createQuery("select id, began b from Visit " + line[1], Object[].class)
+                                        .getResultStream()
+                                        .map(row -> row[0].toString())
+                                        .collect(Collectors.joining()))
+                        .as(line[1])
+                        .isEqualTo(line[0])));
     }
 
     @Test

@@ -3,16 +3,21 @@ package io.quorlite.jdbc.internal.orm;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.TimeZone;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
+import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.Format;
 import org.hibernate.sql.ast.tree.expression.FunctionExpression;
+import org.hibernate.sql.ast.tree.expression.Literal;
 import org.hibernate.sql.ast.tree.expression.Over;
+import org.hibernate.sql.ast.tree.expression.SqlTupleContainer;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param localZone the zone in which Hibernate and the driver store times without an offset
  * @param operands returns the SQL that stands for an expression which this class does not translate
+ * @param utcText whether a timestamp in the form of SQLite's {@code current_timestamp} is in UTC. The driver reads such
+ *     text as a local time
  */
-record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNode, String> operands) {
+record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNode, String> operands, boolean utcText) {
     private static final Pattern NOW =
             Pattern.compile("(current_|local_?|offset_)(date|time|timestamp|datetime)|(current_)?instant");
 
@@ -51,9 +58,69 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
         }
     }
 
+    /** Returns whether the driver's values differ in form from SQLite's {@code current_timestamp}. */
+    static boolean recognizesUtcText(DateStorage storage) {
+        return storage.isNumeric()
+                || (storage.dateClass() == DateStorage.DateClass.TEXT
+                        && storage.pattern().equals(DateStorage.DEFAULT.pattern()));
+    }
+
+    /** Returns the translation for text that a column default or release 0.5 wrote as the current time. */
+    DateExpressions withUtcText() {
+        return new DateExpressions(storage, localZone, operands, recognizesUtcText(storage));
+    }
+
+    /**
+     * Returns the translation for a comparison. Text is in UTC beside the current time, and beside other stored
+     * timestamps. Beside a parameter, a literal or a date, text is the local time that the application reads.
+     */
+    DateExpressions comparing(List<Expression> sides) {
+        List<SqlAstNode> parts =
+                sides.stream().flatMap(DateExpressions::partsOf).toList();
+        boolean isLocal = parts.stream()
+                .anyMatch(part -> Kind.of(part) == Kind.DATE
+                        || part instanceof SqmParameterInterpretation
+                        || part instanceof Literal);
+        return isLocal
+                        && parts.stream()
+                                .noneMatch(part -> NOW.matcher(nameOf(part)).matches())
+                ? this
+                : withUtcText();
+    }
+
+    /** Returns a date expression, and the dates among its arguments at any depth. */
+    static Stream<SqlAstNode> partsOf(SqlAstNode node) {
+        List<? extends SqlAstNode> arguments =
+                node instanceof FunctionExpression call ? call.getArguments() : List.of();
+        return Kind.of(node) == null
+                ? Stream.empty()
+                : Stream.concat(Stream.of(node), arguments.stream().flatMap(DateExpressions::partsOf));
+    }
+
+    /** Returns the condition that a value is text which the driver did not write. */
+    String isForeignText(String value) {
+        return storage.isNumeric() ? "typeof(" + value + ")='text'" : value + "=datetime(" + value + ")";
+    }
+
+    /** Translates {@code min} or {@code max} of values in two forms. The result keeps its stored form. */
+    String extreme(String function, Kind kind, SqlAstNode argument) {
+        String value = operands.apply(argument);
+        String text = "%s(iif(%s,%s,null))".formatted(function, isForeignText(value), value);
+        String other = "%s(iif(%s,null,%s))".formatted(function, isForeignText(value), value);
+        return "iif(%1$s(%2$s)=%3$s,%3$s,coalesce(%4$s,%3$s))"
+                .formatted(function, withUtcText().as(kind, argument), other, text);
+    }
+
+    /** Returns a timestamp in the form of SQLite's {@code current_timestamp}, without a change of its zone. */
+    String asForeignText(SqlAstNode node) {
+        return DateSql.format(local(node), "yyyy-MM-dd HH:mm:ss");
+    }
+
     /** Returns an expression's code in {@link SqlTypes}. */
     static int typeOf(SqlAstNode node) {
-        JdbcMappingContainer type = node instanceof Expression expression ? expression.getExpressionType() : null;
+        JdbcMappingContainer type = node instanceof Expression expression && SqlTupleContainer.getSqlTuple(node) == null
+                ? expression.getExpressionType()
+                : null;
         JdbcMapping mapping = type == null || type.getJdbcTypeCount() != 1 ? null : type.getSingleJdbcMapping();
         return mapping == null ? SqlTypes.OTHER : mapping.getJdbcType().getDefaultSqlTypeCode();
     }
@@ -102,7 +169,9 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
                         : null;
             case "timestampdiff" -> {
                 ZoneId zone = zone(Kind.of(argument(call, isNow(argument(call, 1)) ? 2 : 1)));
-                yield DateSql.between(unitOf(call), millis(argument(call, 1), zone), millis(argument(call, 2), zone));
+                DateExpressions ends = isNow(argument(call, 1)) || isNow(argument(call, 2)) ? withUtcText() : this;
+                yield DateSql.between(
+                        unitOf(call), ends.millis(argument(call, 1), zone), ends.millis(argument(call, 2), zone));
             }
             case "cast" -> {
                 Kind source = Kind.of(argument(call, 0));
@@ -185,6 +254,10 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
             var unused = sortablePattern();
         }
         String text = DateSql.shift(cut(kind, DateSql.parse(value)), zone(kind), zone);
+        if (utcText && kind == Kind.TIMESTAMP) {
+            String utc = DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone);
+            text = storage.isNumeric() ? utc : "iif(" + isForeignText(value) + "," + utc + "," + text + ")";
+        }
         if (!storage.isNumeric()) {
             return text;
         }

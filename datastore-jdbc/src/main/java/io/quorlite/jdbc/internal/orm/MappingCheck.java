@@ -19,7 +19,9 @@ import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.BootstrapContext;
+import org.hibernate.dialect.Dialect;
 import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
+import org.hibernate.engine.jdbc.spi.JdbcServices;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.integrator.spi.Integrator;
 import org.hibernate.mapping.BasicValue;
@@ -54,7 +56,7 @@ public final class MappingCheck implements Integrator {
             factory.addObserver(new SessionFactoryObserver() {
                 @Override
                 public void sessionFactoryCreated(SessionFactory created) {
-                    check(model, factory.getJdbcServices().getBootstrapJdbcConnectionAccess(), isQuorlite, updates);
+                    check(model, factory.getJdbcServices(), isQuorlite, updates);
                 }
             });
         }
@@ -71,13 +73,14 @@ public final class MappingCheck implements Integrator {
                 .toList();
     }
 
-    private static void check(Metadata model, JdbcConnectionAccess connections, boolean hasDialect, boolean updates) {
+    private static void check(Metadata model, JdbcServices services, boolean hasDialect, boolean updates) {
+        JdbcConnectionAccess connections = services.getBootstrapJdbcConnectionAccess();
         try {
             Connection connection = connections.obtainConnection();
             try {
                 if (hasDialect) {
                     for (Table table : model.collectTableMappings()) {
-                        checkDates(connection, table);
+                        checkDates(connection, table, services.getDialect());
                         if (updates && table.isPhysicalTable()) {
                             checkConstraints(connection, table);
                         }
@@ -104,8 +107,11 @@ public final class MappingCheck implements Integrator {
     /**
      * Samples the date columns for values of another {@code date_class}. SQLite sorts every number before every text.
      */
-    private static void checkDates(Connection connection, Table table) throws SQLException {
+    private static void checkDates(Connection connection, Table table, Dialect dialect) throws SQLException {
         DateStorage dates = connection.unwrap(SessionConnection.class).dates();
+        String mismatch = dates.isNumeric()
+                ? "v > ''"
+                : DateExpressions.recognizesUtcText(dates) ? "v < '' OR v = datetime(v)" : "v < ''";
         for (Column column : table.getColumns()) {
             if (!table.isPhysicalTable()
                     || !(column.getValue() instanceof BasicValue value)
@@ -116,15 +122,18 @@ public final class MappingCheck implements Integrator {
             for (String order : List.of("", "ORDER BY rowid DESC")) {
                 if (hasRow(
                         connection,
-                        "SELECT 1 FROM (SELECT `%s` v FROM `%s` %s LIMIT 5000) WHERE v %s '' LIMIT 1"
-                                .formatted(column.getName(), table.getName(), order, dates.isNumeric() ? ">" : "<"))) {
+                        "SELECT 1 FROM (SELECT `%s` v FROM `%s` %s LIMIT 5000) WHERE %s LIMIT 1"
+                                .formatted(column.getName(), table.getName(), order, mismatch))) {
                     String message = "column " + table.getName() + "." + column.getName()
                             + " has dates that do not match date_class=" + dates.dateClass()
-                            + ", so they compare and sort wrongly; convert them as docs/guides/spring.md describes";
+                            + ", so queries may be slow or wrong; convert them as docs/guides/spring.md describes";
                     if (dates.dateClass() == DateStorage.DateClass.ISO) {
                         throw new HibernateException(message);
                     }
                     warn(message); // earlier releases started with such data
+                    if (DateExpressions.recognizesUtcText(dates)) {
+                        ((QuorliteDialect) dialect).addMixedColumn(table.getName(), column.getName());
+                    }
                     break;
                 }
             }

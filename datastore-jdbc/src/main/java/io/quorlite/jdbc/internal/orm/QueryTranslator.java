@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TimeZone;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.community.dialect.SQLiteSqlAstTranslator;
@@ -22,19 +23,27 @@ import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
 import org.hibernate.sql.ast.spi.SqlSelection;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.Statement;
+import org.hibernate.sql.ast.tree.expression.AggregateFunctionExpression;
 import org.hibernate.sql.ast.tree.expression.Any;
 import org.hibernate.sql.ast.tree.expression.BinaryArithmeticExpression;
 import org.hibernate.sql.ast.tree.expression.CaseSearchedExpression;
 import org.hibernate.sql.ast.tree.expression.CaseSimpleExpression;
+import org.hibernate.sql.ast.tree.expression.ColumnReference;
 import org.hibernate.sql.ast.tree.expression.Every;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.FunctionExpression;
 import org.hibernate.sql.ast.tree.expression.JdbcParameter;
+import org.hibernate.sql.ast.tree.expression.Over;
 import org.hibernate.sql.ast.tree.expression.QueryLiteral;
 import org.hibernate.sql.ast.tree.expression.SelfRenderingExpression;
+import org.hibernate.sql.ast.tree.expression.SqlSelectionExpression;
+import org.hibernate.sql.ast.tree.expression.SqlTuple;
+import org.hibernate.sql.ast.tree.expression.SqlTupleContainer;
 import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
 import org.hibernate.sql.ast.tree.predicate.BetweenPredicate;
 import org.hibernate.sql.ast.tree.predicate.InListPredicate;
+import org.hibernate.sql.ast.tree.select.QuerySpec;
+import org.hibernate.sql.ast.tree.select.SortSpecification;
 import org.hibernate.sql.ast.tree.update.Assignment;
 import org.hibernate.sql.exec.spi.JdbcOperation;
 import org.hibernate.sql.model.ast.ColumnWriteFragment;
@@ -52,13 +61,21 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private final List<SqlAstNode> operands = new ArrayList<>();
     private final Map<SqlAstNode, Kind> neededKinds = new IdentityHashMap<>();
     private final Set<SqlAstNode> numbers = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<SqlAstNode> sortKeys = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<SqlAstNode> windowed = Collections.newSetFromMap(new IdentityHashMap<>());
     private final DateExpressions dates;
+    private final MixedDates mixed;
 
-    QueryTranslator(SessionFactoryImplementor factory, Statement statement, DateStorage storage) {
+    QueryTranslator(
+            SessionFactoryImplementor factory, Statement statement, DateStorage storage, Set<String> mixedColumns) {
         super(factory, statement);
+        mixed = new MixedDates(mixedColumns);
         TimeZone zone = factory.getSessionFactoryOptions().getJdbcTimeZone();
         dates = new DateExpressions(
-                storage, zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(), this::operand);
+                storage,
+                zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(),
+                this::operand,
+                false);
     }
 
     private String operand(SqlAstNode node) {
@@ -107,14 +124,80 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     }
 
     @Override
+    public void visitQuerySpec(QuerySpec query) {
+        mixed.enter(query);
+        super.visitQuerySpec(query);
+    }
+
+    @Override
+    public void visitOver(Over<?> window) {
+        windowed.add(window.getExpression());
+        super.visitOver(window);
+    }
+
+    @Override
+    public void visitSortSpecification(SortSpecification sort) {
+        SqlTuple tuple = SqlTupleContainer.getSqlTuple(sort.getSortExpression());
+        for (Expression key : tuple == null ? List.of(sort.getSortExpression()) : tuple.getExpressions()) {
+            // A union can sort only by its result columns.
+            if (mixed.includes(key) && getQueryPartStack().getCurrent() instanceof QuerySpec) {
+                sortKeys.add(
+                        isColumn(key) && !(key instanceof SqlSelectionExpression) ? key.getColumnReference() : key);
+            }
+        }
+        super.visitSortSpecification(sort);
+        sortKeys.clear();
+    }
+
+    /** Appends a converted value, and returns true, if the node is a sort key with dates in two forms. */
+    private boolean appendSortKey(Expression node, Expression value) {
+        if (!sortKeys.remove(node)) {
+            return false;
+        }
+        append(dates.withUtcText().as(Kind.INSTANT, value));
+        return true;
+    }
+
+    @Override
+    public void visitColumnReference(ColumnReference column) {
+        if (!appendSortKey(column, column)) {
+            super.visitColumnReference(column);
+        }
+    }
+
+    @Override
+    public void visitSqlSelectionExpression(SqlSelectionExpression selected) {
+        if (!appendSortKey(selected, selected.getSelection().getExpression())) {
+            super.visitSqlSelectionExpression(selected);
+        }
+    }
+
+    @Override
     public void visitSelfRenderingExpression(SelfRenderingExpression expression) {
+        if (appendSortKey(expression, expression)) {
+            return;
+        }
+        Kind kind = Kind.of(expression);
         String sql = dates.translate(expression, neededKind(expression));
         if (expression instanceof FunctionExpression call) {
             List<? extends SqlAstNode> arguments = call.getArguments();
-            if (List.of("coalesce", "ifnull", "nullif", "least", "greatest", "min", "max")
-                    .contains(call.getFunctionName())) {
+            if (MixedDates.CHOICES.contains(call.getFunctionName())) {
 
                 arguments.forEach(argument -> yields(expression, argument));
+                if (kind != null
+                        && call instanceof AggregateFunctionExpression aggregate
+                        && aggregate.getFilter() == null
+                        && !windowed.contains(call)
+                        && mixed.includes(call)) {
+                    sql = dates.extreme(call.getFunctionName(), kind, arguments.get(0));
+                }
+            } else if (call.getFunctionName().equals("timestampadd")
+                    && kind == Kind.TIMESTAMP
+                    && neededKinds.get(call) == kind
+                    && mixed.includes(arguments.get(2))) {
+                // The zone of the text is unknown, so an assigned result stays text.
+                sql = "iif(%s,%s,%s)"
+                        .formatted(dates.isForeignText(operand(arguments.get(2))), dates.asForeignText(call), sql);
             } else if (call.getFunctionName().equals("locate") && arguments.size() == 3) {
                 sql = "(instr(substr(%2$s,%3$s),%1$s)+sign(instr(substr(%2$s,%3$s),%1$s))*(%3$s-1))"
                         .formatted(operand(arguments.get(0)), operand(arguments.get(1)), operand(arguments.get(2)));
@@ -234,10 +317,23 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         if (kinds.size() < sides.size()) {
             return false;
         }
+        DateExpressions comparison = dates.comparing(sides);
+        Supplier<String> converted = () -> format.formatted(
+                sides.stream().map(side -> comparison.as(Kind.INSTANT, side)).toArray());
+        boolean isMixed = sides.stream().flatMap(DateExpressions::partsOf).anyMatch(mixed::includes);
+        if (isMixed
+                && (!dates.storage().isNumeric()
+                        || sides.stream()
+                                .filter(side -> !isColumn(side))
+                                .flatMap(DateExpressions::partsOf)
+                                .anyMatch(mixed::includes))) {
+            append(converted.get());
+            return true;
+        }
         if (dates.storage().isNumeric()) {
             List<Expression> columns =
                     sides.stream().filter(QueryTranslator::isColumn).toList();
-            if (columns.isEmpty() || sides.stream().noneMatch(FunctionExpression.class::isInstance)) {
+            if (columns.isEmpty() || (!isMixed && sides.stream().noneMatch(FunctionExpression.class::isInstance))) {
                 return false;
             }
             // SQL's current_timestamp writes text, which sorts after all numbers. Two ranges keep an index usable.
@@ -245,9 +341,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                     columns.stream().map(column -> operand(column) + ">=''").collect(Collectors.joining(" or "));
             append("(" + format.formatted(sides.stream().map(this::operand).toArray()) + " and (" + hasText
                     + ") is not true or (" + hasText + ") and "
-                    + format.formatted(sides.stream()
-                            .map(side -> dates.as(Kind.INSTANT, side))
-                            .toArray()) + ")");
+                    + converted.get() + ")");
             return true;
         }
         if (Set.copyOf(kinds).size() == 1) {
