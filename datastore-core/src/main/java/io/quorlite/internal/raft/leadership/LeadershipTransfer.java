@@ -135,6 +135,9 @@ final class LeadershipTransfer {
             throw failure(Kind.TIMEOUT, "the previous leader was elected again; retry");
         }
         boolean elected = view.leaderId() != 0 && view.term() > term;
+        if (!elected && hasLasted(1) && !parts.membership().hasConnectedQuorum()) {
+            throw failure(Kind.TIMEOUT, "no quorum of voters is connected; check the voters");
+        }
         if (!elected && hasLasted(LONG_TIMEOUTS)) {
             throw failure(Kind.TIMEOUT, "no leader has been elected yet; check the voters");
         }

@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(240)
 class CombinedFaultsTest {
     private static final int RING_SLOTS = 32;
+    private static final int REQUEST_VOTE = 2;
 
     @TempDir
     Path temp;
@@ -204,6 +205,20 @@ class CombinedFaultsTest {
 
         third.awaitWrite();
         assertThat(leader.raft().term()).isEqualTo(term);
+    }
+
+    /** A stopping leader waits for its transfer, also if all members stop at once. */
+    @Test
+    void transferEndsIfOtherVotersStopDuringTheElection() {
+        leader.awaitWrite();
+        cluster.network.loseResponses(REQUEST_VOTE);
+        var transfer = leader.store().transferLeadership(second.id());
+        await("the election", () -> !leader.raft().isLeader());
+
+        cluster.network.kill(second.id());
+        cluster.network.kill(third.id());
+
+        assertThatThrownBy(() -> get(transfer)).hasMessageContaining("no quorum of voters is connected");
     }
 
     @Test
