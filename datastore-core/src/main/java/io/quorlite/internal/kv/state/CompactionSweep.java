@@ -3,6 +3,7 @@ package io.quorlite.internal.kv.state;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.statemachine.KvStateMachine;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,8 @@ import org.slf4j.Logger;
  * transactions that run between batches of applied log entries.
  *
  * <p>While there are no writes, slices run back to back. Under write load they hold the database's write lock for a
- * thirtieth of the time, or longer if deletion would otherwise fall behind the writes. Thread-safe; slices run on the
- * maintenance thread, which shares the write lock with the apply thread.
+ * thirtieth of the time, or longer if writes are rare or deletion would otherwise fall behind the writes. Thread-safe;
+ * slices run on the maintenance thread, which shares the write lock with the apply thread.
  */
 public final class CompactionSweep {
     /**
@@ -148,7 +149,11 @@ public final class CompactionSweep {
         long elapsed = now - seenNanos;
         revisionSeen = slice.revision;
         seenNanos = now;
-        return written == 0 ? 0 : Math.min(slice.nanos * PAUSE_FACTOR, elapsed / written * REVISIONS_PER_SLICE);
+        return written == 0
+                ? 0
+                : Math.min(
+                        Throttle.pauseNanos(slice.nanos * PAUSE_FACTOR, written),
+                        elapsed / written * REVISIONS_PER_SLICE);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.metrics.Histogram;
 import io.quorlite.internal.statemachine.KvStateMachine;
+import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -153,12 +154,12 @@ public final class Defragmentation {
                 Slice slice = new Slice(!diskIsFull.getAsBoolean());
                 state.write(slice);
                 packed = slice.done;
-                boolean written = slice.revision != revisionSeen;
+                long written = slice.revision - revisionSeen;
                 revisionSeen = slice.revision;
                 if (slice.waits) {
                     awaitSweep();
                 } else {
-                    schedule(written ? slice.nanos * PAUSE_FACTOR : 0);
+                    schedule(Throttle.pauseNanos(slice.nanos * PAUSE_FACTOR, written));
                 }
             } catch (DatastoreException stopped) {
                 fail(stopped);

@@ -55,6 +55,11 @@ public final class Throttle {
         return new Throttle(writes);
     }
 
+    /** Limits a pause of background work by the number of writes since its previous pause. */
+    public static long pauseNanos(long wantedNanos, long writes) {
+        return Math.min(wantedNanos, Math.abs(writes) * SLEEP_NANOS_PER_WRITE);
+    }
+
     /** Returns whether this throttle never sleeps, so that the work may also use several threads. */
     public boolean isNone() {
         return writes == null;
@@ -71,8 +76,7 @@ public final class Throttle {
         }
         long now = writes.getAsLong();
         if (now != seen) {
-            LockSupport.parkNanos(Math.min(
-                    SLEEP_NANOS_MAX, Math.min(worked * SLEEP_FACTOR, Math.abs(now - seen) * SLEEP_NANOS_PER_WRITE)));
+            LockSupport.parkNanos(Math.min(SLEEP_NANOS_MAX, pauseNanos(worked * SLEEP_FACTOR, now - seen)));
             seen = now;
         }
         began = System.nanoTime();

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,22 @@ final class CompactionSweepTest {
 
         assertThat(steps.pauses.subList(1, steps.pauses.size())).hasSize(5).allMatch(pause -> pause > 0);
         assertThat(isPending()).isTrue();
+    }
+
+    /** Otherwise a few writes a second would keep the sweep at a thirtieth of its speed. */
+    @Test
+    void pausesBrieflyAfterOneWrite() {
+        AtomicLong clock = new AtomicLong();
+        sweep = new CompactionSweep(
+                state, steps, () -> clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(2)), failures::add);
+        compact();
+        sweep.compacted();
+        steps.runOne();
+
+        put();
+        steps.runOne();
+
+        assertThat(steps.pauses).last().isEqualTo(TimeUnit.MILLISECONDS.toNanos(5));
     }
 
     /** Otherwise each compaction would leave more to sweep than the previous one. */
