@@ -57,6 +57,7 @@ public final class BareEtcdDatabase {
         }
         check(snapshot);
         EtcdHash.append(snapshot, Throttle.none());
+        DatabaseCopies.sync(snapshot);
         Files.setLastModifiedTime(snapshot, modified);
     }
 

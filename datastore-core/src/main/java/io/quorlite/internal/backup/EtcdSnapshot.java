@@ -15,6 +15,7 @@ import io.quorlite.internal.kvstore.file.StoreFileWriter;
 import io.quorlite.internal.kvstore.index.IndexSize;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,17 +65,13 @@ public final class EtcdSnapshot {
      * @throws java.nio.file.FileAlreadyExistsException if {@code file} exists
      */
     public static void write(Path data, Path file) throws IOException {
-        write(data, file, Throttle.none());
-    }
-
-    /** Writes an etcd snapshot like {@link #write(Path, Path)}, throttled by {@code throttle}. */
-    public static void write(Path data, Path file, Throttle throttle) throws IOException {
         make(file, unfinished -> {
             try (StoreFileReader store = StoreFileReader.open(DataDirectory.checkedAbsolutePath(data));
                     BoltWriter database = BoltWriter.open(unfinished)) {
-                EtcdWriter.write(store, database, throttle);
+                EtcdWriter.write(store, database);
             }
-            EtcdHash.append(unfinished, throttle);
+            EtcdHash.append(unfinished, Throttle.none());
+            DatabaseCopies.sync(unfinished);
         });
     }
 

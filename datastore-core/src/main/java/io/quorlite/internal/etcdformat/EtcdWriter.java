@@ -6,7 +6,6 @@ import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.mvcc.Revision;
-import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -30,12 +29,12 @@ public final class EtcdWriter {
 
     private EtcdWriter() {}
 
-    public static void write(StoreFileReader store, BoltWriter database, Throttle throttle) throws IOException {
+    public static void write(StoreFileReader store, BoltWriter database) throws IOException {
         database.begin("alarm"); // etcd fails if a bucket is missing
         EtcdUsers.write(AuthState.of(store.records()), database);
         database.begin("cluster");
         database.begin("key");
-        history(store, database, throttle);
+        history(store, database);
         database.begin("lease");
         List<Lease> leases = new ArrayList<>(store.leases());
         leases.sort(Comparator.comparing(Lease::id, Long::compareUnsigned));
@@ -54,12 +53,11 @@ public final class EtcdWriter {
      * a restore, adds an empty placeholder record at that revision, because {@code etcdutl} bumps the revision starting
      * from the last record.
      */
-    private static void history(StoreFileReader store, BoltWriter database, Throttle throttle) throws IOException {
+    private static void history(StoreFileReader store, BoltWriter database) throws IOException {
         long[] last = {1};
         store.history((revision, kv) -> {
             database.put(EtcdRecords.revision(revision, kv.isTombstone()), EtcdRecords.keyValue(kv));
             last[0] = revision.main();
-            throttle.step();
         });
         long newest = store.position().revision();
         if (last[0] < newest) {

@@ -3,6 +3,7 @@ package io.quorlite.internal.kvstore;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
 import io.quorlite.internal.kvstore.file.CopyVerifier;
 import io.quorlite.internal.kvstore.file.StagedBackup;
+import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
 import io.quorlite.internal.kvstore.index.KeyGrouping;
 import io.quorlite.internal.kvstore.index.KeyIndex;
@@ -519,6 +520,15 @@ public final class SqliteStore implements Store {
     @Override
     public long persist() throws IOException {
         return checkpointer.persist();
+    }
+
+    @Override
+    public StoreFileReader openFileReader() {
+        try {
+            return StoreFileReader.of(database.openSnapshot());
+        } catch (SQLException e) {
+            throw StorageException.of("reading the database for a snapshot", e);
+        }
     }
 
     @Override

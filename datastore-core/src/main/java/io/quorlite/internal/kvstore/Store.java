@@ -1,6 +1,7 @@
 package io.quorlite.internal.kvstore;
 
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
 import io.quorlite.internal.kvstore.index.KeyGrouping;
 import io.quorlite.internal.kvstore.index.KeyIndex;
@@ -359,6 +360,11 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      * for {@link #save} are not included. Writes continue meanwhile.
      */
     CopiedDatabase copyTo(Path target) throws IOException;
+
+    /**
+     * Opens the data that {@link #copyTo} would copy, on any thread. The WAL grows until the caller closes the reader.
+     */
+    StoreFileReader openFileReader();
 
     /**
      * Saves all changes and pins the database file, so that it can be read as a snapshot while writes continue. Do not

@@ -3,6 +3,7 @@ package io.quorlite.internal.simulation;
 import io.quorlite.internal.kvstore.HistoryBatch;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
 import io.quorlite.internal.kvstore.index.KeyGrouping;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
@@ -243,6 +244,11 @@ final class MapStore implements Store {
     public long persist() {
         journal.persist();
         return position.appliedIndex();
+    }
+
+    @Override
+    public StoreFileReader openFileReader() {
+        throw new UnsupportedOperationException("a simulated store has no file");
     }
 
     @Override

@@ -4,12 +4,16 @@ import io.quorlite.backup.Backup;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.internal.backup.checksum.EtcdHash;
+import io.quorlite.internal.etcdformat.EtcdWriter;
+import io.quorlite.internal.etcdformat.bolt.BoltWriter;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.read.ReadPath;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.StoreFile;
+import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberIdentity;
@@ -19,6 +23,7 @@ import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,11 +85,29 @@ public final class BackupCalls {
 
     /** Creates a temporary backup in etcd's snapshot format and opens it for download. */
     public FileChannel openForEtcd() throws IOException {
-        return downloads.open(file -> write(file, copy -> {
-            var unused = state.copyTo(copy);
-            EtcdSnapshot.write(copy, file, throttle());
+        return downloads.open(file -> write(file, unusedCopy -> {
+            BackupFiles.createPrivate(file);
+            state.save();
+            try {
+                var unused = state.use(store -> convert(store, file));
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+            // No sync: the file does not outlive the download, and a large sync would delay the Raft log's.
+            EtcdHash.append(file, throttle());
             return file;
         }));
+    }
+
+    /** Writes the live data as etcd's database. Runs unthrottled like a copy, because the WAL grows meanwhile. */
+    private static Path convert(Store store, Path file) {
+        try (StoreFileReader data = store.openFileReader();
+                BoltWriter database = BoltWriter.open(file)) {
+            EtcdWriter.write(data, database);
+            return file;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**

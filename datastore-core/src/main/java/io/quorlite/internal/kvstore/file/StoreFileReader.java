@@ -23,8 +23,9 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Reads the data in a store file that no member has open, such as a backup or a snapshot. Each record is verified as it
- * is read. Methods throw a {@link StorageException} if the file is unreadable or corrupt. Not thread-safe.
+ * Reads the data in a store file, such as a backup, or in one read transaction of a live database. Each record is
+ * verified as it is read. Methods throw a {@link StorageException} if the file is unreadable or corrupt. Not
+ * thread-safe.
  */
 public final class StoreFileReader implements AutoCloseable {
     private final Connection connection;
@@ -42,17 +43,22 @@ public final class StoreFileReader implements AutoCloseable {
         void version(Revision revision, KeyValue kv) throws IOException;
     }
 
+    /** Opens a file that no member has open. */
     public static StoreFileReader open(Path file) {
         try {
-            Connection connection = DatabaseCopies.open(file);
-            try {
-                return new StoreFileReader(connection);
-            } catch (SQLException | RuntimeException e) {
-                connection.close();
-                throw e;
-            }
+            return of(DatabaseCopies.open(file));
         } catch (SQLException e) {
             throw StorageException.of("reading " + file, e);
+        }
+    }
+
+    /** Takes ownership of a connection whose view of the data does not change. */
+    public static StoreFileReader of(Connection connection) throws SQLException {
+        try {
+            return new StoreFileReader(connection);
+        } catch (SQLException | RuntimeException e) {
+            connection.close();
+            throw e;
         }
     }
 
