@@ -13,16 +13,23 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.proto.rpc.MaintenanceGrpc;
 import io.quorlite.etcd.proto.rpc.SnapshotRequest;
 import io.quorlite.etcd.proto.rpc.SnapshotResponse;
+import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.ByteArrayOutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +94,35 @@ class SnapshotCallTest {
         assertThat(length).isGreaterThan(VALUES * VALUE_BYTES);
         assertThat(MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(content, length)))
                 .isEqualTo(Arrays.copyOfRange(content, length, content.length));
+    }
+
+    @Test
+    void snapshotHasEveryAcknowledgedWriteAndIsConsistentDuringCompactions() throws Exception {
+        AtomicLong acknowledged = new AtomicLong();
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 100_000 && !done.get(); i++) {
+                acknowledged.set(store.put(Op.Put.of(Bytes.utf8("hot"), Bytes.wrap(new byte[4_000])))
+                        .join()
+                        .revision());
+                if (i % 10 == 0) {
+                    store.compact(acknowledged.get(), true).join();
+                }
+            }
+        });
+        try {
+            for (int i = 0; i < 2; i++) {
+                long before = acknowledged.get();
+                Path file = folder.resolve(i + ".db");
+                try (FileChannel snapshot = store.openEtcdSnapshot()) {
+                    Files.copy(Channels.newInputStream(snapshot), file);
+                }
+                assertThat(EtcdSnapshot.verify(file).revision()).isGreaterThanOrEqualTo(before);
+            }
+        } finally {
+            done.set(true);
+        }
+        writes.get(30, TimeUnit.SECONDS);
     }
 
     /** Two clients that stop reading occupy all snapshot slots. Cancelling their calls frees the slots. */

@@ -87,6 +87,7 @@ public final class BackupCalls {
     public FileChannel openForEtcd() throws IOException {
         return downloads.open(file -> write(file, unusedCopy -> {
             BackupFiles.createPrivate(file);
+            state.requireService();
             state.save();
             try {
                 var unused = state.use(store -> convert(store, file));

@@ -578,7 +578,7 @@ public final class StoreState implements AutoCloseable {
      * Throws if the database is closed or out of service. Callers also check this before they lock, because replacing a
      * corrupt database holds the locks for a long time.
      */
-    private void requireService() {
+    public void requireService() {
         if (closed || failed) {
             throw ExceptionMapper.stopped();
         }
