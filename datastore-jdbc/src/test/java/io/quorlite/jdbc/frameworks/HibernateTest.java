@@ -192,13 +192,18 @@ public class HibernateTest extends FrameworkTest {
     4 group by id having max(began) > current_timestamp
     4321 order by began desc
     4321 order by (began, id) desc
+    4321 order by case when id > 0 then began end desc
     1234 order by b""");
                     session.createMutationQuery("update Visit set ended = began + 1 hour")
                             .executeUpdate();
                     assertIds(session, "1234 where ended between began and began + 2 hour");
+                    assertIds(session, "1 where ended < {ts '2002-01-01 00:00:00'}");
+                    session.createMutationQuery("update Visit set began = began + 1 hour")
+                            .executeUpdate();
+                    assertIds(session, "1 where began = {ts '2001-01-01 01:00:00'}");
                     assertThat(session.createQuery("select min(began) from Visit", LocalDateTime.class)
                                     .getSingleResult())
-                            .isEqualTo("2001-01-01T00:00");
+                            .isEqualTo("2001-01-01T01:00");
                 });
             }
         } finally {

@@ -63,6 +63,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private final Set<SqlAstNode> numbers = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<SqlAstNode> sortKeys = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<SqlAstNode> windowed = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<SqlAstNode> valuesOfMixedColumns = Collections.newSetFromMap(new IdentityHashMap<>());
     private final DateExpressions dates;
     private final MixedDates mixed;
 
@@ -110,6 +111,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         Kind kind = neededKind(target);
         if (kind != null && value != null) {
             neededKinds.put(value, kind);
+            if (target instanceof ColumnReference ? mixed.includes(target) : valuesOfMixedColumns.contains(target)) {
+                valuesOfMixedColumns.add(value);
+            }
         }
     }
 
@@ -195,9 +199,12 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                     && kind == Kind.TIMESTAMP
                     && neededKinds.get(call) == kind
                     && mixed.includes(arguments.get(2))) {
-                // The zone of the text is unknown, so an assigned result stays text.
-                sql = "iif(%s,%s,%s)"
-                        .formatted(dates.isForeignText(operand(arguments.get(2))), dates.asForeignText(call), sql);
+                // The zone of the text is unknown, so the result stays text if its column already has some.
+                sql = valuesOfMixedColumns.contains(call)
+                        ? "iif(%s,%s,%s)"
+                                .formatted(
+                                        dates.isForeignText(operand(arguments.get(2))), dates.asForeignText(call), sql)
+                        : dates.withUtcText().as(kind, call);
             } else if (call.getFunctionName().equals("locate") && arguments.size() == 3) {
                 sql = "(instr(substr(%2$s,%3$s),%1$s)+sign(instr(substr(%2$s,%3$s),%1$s))*(%3$s-1))"
                         .formatted(operand(arguments.get(0)), operand(arguments.get(1)), operand(arguments.get(2)));
@@ -218,14 +225,18 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     protected void visitCaseSearchedExpression(CaseSearchedExpression expression, boolean inSelect) {
         expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
         yields(expression, expression.getOtherwise());
-        super.visitCaseSearchedExpression(expression, inSelect);
+        if (!appendSortKey(expression, expression)) {
+            super.visitCaseSearchedExpression(expression, inSelect);
+        }
     }
 
     @Override
     protected void visitCaseSimpleExpression(CaseSimpleExpression expression, boolean inSelect) {
         expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
         yields(expression, expression.getOtherwise());
-        super.visitCaseSimpleExpression(expression, inSelect);
+        if (!appendSortKey(expression, expression)) {
+            super.visitCaseSimpleExpression(expression, inSelect);
+        }
     }
 
     @Override
