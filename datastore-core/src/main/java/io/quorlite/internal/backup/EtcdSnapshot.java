@@ -68,7 +68,7 @@ public final class EtcdSnapshot {
         make(file, unfinished -> {
             try (StoreFileReader store = StoreFileReader.open(DataDirectory.checkedAbsolutePath(data));
                     BoltWriter database = BoltWriter.open(unfinished)) {
-                EtcdWriter.write(store, database);
+                EtcdWriter.write(store, database, () -> {});
             }
             EtcdHash.append(unfinished, Throttle.none());
             DatabaseCopies.sync(unfinished);

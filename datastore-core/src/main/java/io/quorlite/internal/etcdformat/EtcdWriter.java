@@ -29,12 +29,13 @@ public final class EtcdWriter {
 
     private EtcdWriter() {}
 
-    public static void write(StoreFileReader store, BoltWriter database) throws IOException {
+    /** Writes the database. {@code afterRow} may throw an exception to abort. */
+    public static void write(StoreFileReader store, BoltWriter database, Runnable afterRow) throws IOException {
         database.begin("alarm"); // etcd fails if a bucket is missing
         EtcdUsers.write(AuthState.of(store.records()), database);
         database.begin("cluster");
         database.begin("key");
-        history(store, database);
+        history(store, database, afterRow);
         database.begin("lease");
         List<Lease> leases = new ArrayList<>(store.leases());
         leases.sort(Comparator.comparing(Lease::id, Long::compareUnsigned));
@@ -53,11 +54,12 @@ public final class EtcdWriter {
      * a restore, adds an empty placeholder record at that revision, because {@code etcdutl} bumps the revision starting
      * from the last record.
      */
-    private static void history(StoreFileReader store, BoltWriter database) throws IOException {
+    private static void history(StoreFileReader store, BoltWriter database, Runnable afterRow) throws IOException {
         long[] last = {1};
         store.history((revision, kv) -> {
             database.put(EtcdRecords.revision(revision, kv.isTombstone()), EtcdRecords.keyValue(kv));
             last[0] = revision.main();
+            afterRow.run();
         });
         long newest = store.position().revision();
         if (last[0] < newest) {

@@ -24,7 +24,7 @@ public final class EtcdHash {
         return fileBytes % UNIT == 0;
     }
 
-    /** Appends the hash to a database file , without a sync. */
+    /** Appends the hash to a database file, without a sync. */
     public static void append(Path file, Throttle throttle) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long length = channel.size();

@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 
 /**
  * Creates online backups of this member, one at a time. It takes the same kind of snapshot that followers receive, then
- * hashes it and writes the backup file, throttled so that the live store is not slowed down. Methods block.
- * Thread-safe.
+ * hashes it and writes the backup file, throttled so that the live store is not slowed down. A snapshot in etcd's
+ * format is read from the live database instead. Methods block. Thread-safe.
  */
 public final class BackupCalls {
     private static final Logger log = Loggers.getLogger(BackupCalls.class);
@@ -90,7 +90,7 @@ public final class BackupCalls {
             state.requireService();
             state.save();
             try {
-                var unused = state.use(store -> convert(store, file));
+                var unused = state.use(store -> convert(state, store, file));
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }
@@ -101,10 +101,16 @@ public final class BackupCalls {
     }
 
     /** Writes the live data as etcd's database. Runs unthrottled like a copy, because the WAL grows meanwhile. */
-    private static Path convert(Store store, Path file) {
+    static Path convert(StoreState state, Store store, Path file) {
         try (StoreFileReader data = store.openFileReader();
                 BoltWriter database = BoltWriter.open(file)) {
-            EtcdWriter.write(data, database);
+            EtcdWriter.write(data, database, () -> {
+                if (state.isSwapPending()) {
+                    throw new DatastoreException(
+                            Kind.OVERLOADED,
+                            "the snapshot was aborted because this member is stopping or replacing its database; retry");
+                }
+            });
             return file;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -128,10 +134,7 @@ public final class BackupCalls {
         });
     }
 
-    /**
-     * Writes a backup in one file format: copies the member's data to the temporary path {@code copy}, then converts
-     * that copy into the backup file.
-     */
+    /** Writes a backup in one file format. May copy the member's data to the temporary path {@code copy} first. */
     @FunctionalInterface
     private interface Format<T> {
         T write(Path copy) throws IOException;
@@ -181,7 +184,10 @@ public final class BackupCalls {
         }
     }
 
-    /** Rejects the backup if it would leave too little disk space for clients' writes. */
+    /**
+     * Rejects the backup if it would leave too little disk space for clients' writes. The space for the copy also
+     * covers the WAL's growth during a read of the live database.
+     */
     public void requireSpace(Path file) throws IOException {
         DatabaseSize size = state.size();
         Path target = Objects.requireNonNull(file.toAbsolutePath().getParent());

@@ -435,6 +435,11 @@ public final class StoreState implements AutoCloseable {
         }
     }
 
+    /** Returns whether a thread waits to replace or close the database, which a long {@link #use} would delay. */
+    public boolean isSwapPending() {
+        return swapping.hasQueuedThreads();
+    }
+
     /** Sets whether the database keeps its WAL small to save disk space, or sizes it for speed. */
     public void minimizeDiskUse(boolean minimize) {
         write((store, machine) -> store.minimizeDiskUse(minimize));
