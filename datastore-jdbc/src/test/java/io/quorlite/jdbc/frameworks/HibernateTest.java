@@ -224,6 +224,24 @@ public class HibernateTest extends FrameworkTest {
                         .isEqualTo(line[0])));
     }
 
+    @ParameterizedTest
+    @CsvSource({"integer", "iso"})
+    void passesDatesToSqliteFunctionsAsText(String dateClass, @TempDir Path temp) {
+        DataSource database = new QuorliteDataSource(database(temp), Map.of("date_class", dateClass));
+        try (SessionFactory factory = factory(database, Visit.class, "update")) {
+            factory.inTransaction(session -> {
+                session.createMutationQuery(
+                                "insert into Visit(id, began) values (1, {ts '2020-01-31 23:30:00'}), (2, local datetime)")
+                        .executeUpdate();
+                assertIds(session, """
+    1 where date(began) = date({d '2020-01-31'})
+    1 where function('date', began) < current_date
+    1 where function('strftime', '%Y-%m', began) = '2020-01'
+    1 where began < function('datetime', 'now', '-30 days')""");
+            });
+        }
+    }
+
     @Test
     void rejectsCommunityDialectThatWasChosenWithoutMetadata(@TempDir Path temp) {
         Configuration configuration = new Configuration()

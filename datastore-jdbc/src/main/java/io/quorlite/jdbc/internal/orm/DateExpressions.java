@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.TimeZone;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
@@ -74,7 +75,7 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
      * Returns the translation for a comparison. Text is in UTC beside the current time, and beside other stored
      * timestamps. Beside a parameter, a literal or a date, text is the local time that the application reads.
      */
-    DateExpressions comparing(List<Expression> sides) {
+    DateExpressions comparing(List<? extends SqlAstNode> sides) {
         List<SqlAstNode> parts =
                 sides.stream().flatMap(DateExpressions::partsOf).toList();
         boolean isLocal = parts.stream()
@@ -111,9 +112,55 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
                 .formatted(function, withUtcText().as(kind, argument), other, text);
     }
 
-    /** Returns a timestamp in the form of SQLite's {@code current_timestamp}, without a change of its zone. */
-    String asForeignText(SqlAstNode node) {
-        return DateSql.format(local(node), "yyyy-MM-dd HH:mm:ss");
+    /** Returns a value in the text form of SQLite's date functions, without a change of its zone. */
+    String asForeignText(Kind kind, SqlAstNode node) {
+        return foreignText(kind, local(node));
+    }
+
+    /** Returns a value that derives from the current time as SQLite's text, in which a timestamp is in UTC. */
+    String asUtcText(Kind kind, SqlAstNode node) {
+        return isTimestamp(kind) && isTimestamp(Kind.of(node))
+                ? foreignText(kind, millis(node, ZoneOffset.UTC))
+                : asForeignText(Kind.of(node) == Kind.DATE ? Kind.DATE : kind, node);
+    }
+
+    private static String foreignText(Kind kind, String millis) {
+        return DateSql.format(
+                millis, kind == Kind.DATE ? "yyyy-MM-dd" : isTimestamp(kind) ? "yyyy-MM-dd HH:mm:ss" : "HH:mm:ss");
+    }
+
+    /** Returns whether an expression is the current date or time, or is computed from one of them alone. */
+    static boolean derivesFromNow(SqlAstNode node) {
+        return switch (nameOf(node)) {
+            case "timestampadd" -> derivesFromNow(argument(node, 2));
+            case "cast" -> Kind.of(node) != null && derivesFromNow(argument(node, 0));
+            default -> NOW.matcher(nameOf(node)).matches();
+        };
+    }
+
+    /** Returns whether an expression calls one of SQLite's own date functions that return text. */
+    static boolean isNativeText(SqlAstNode node) {
+        return Kind.of(node) == null && nameOf(node).matches("date|time|datetime|strftime");
+    }
+
+    /** Returns an expression for a use that needs text, such as an argument of SQLite's own date functions. */
+    String text(SqlAstNode node) {
+        Kind kind = Kind.of(node);
+        String value = operands.apply(node);
+        if (kind == null || kind == Kind.UTC_TIME || !recognizesUtcText(storage)) {
+            return value;
+        }
+        return derivesFromNow(node)
+                ? asUtcText(kind, node)
+                : "iif(" + isForeignText(value) + "," + value + "," + iso(kind, local(node)) + ")";
+    }
+
+    /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
+    private String nativeCall(FunctionExpression call) {
+        boolean isMillis = storage.dateClass() == DateStorage.DateClass.INTEGER && !storage.seconds();
+        return call.getArguments().stream()
+                .map(argument -> isMillis || derivesFromNow(argument) ? text(argument) : operands.apply(argument))
+                .collect(Collectors.joining(",", call.getFunctionName() + "(", ")"));
     }
 
     /** Returns an expression's code in {@link SqlTypes}. */
@@ -162,25 +209,43 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
             return as(kind, call);
         }
         return switch (name) {
-            case "extract" -> DateSql.extract(unitOf(call), local(argument(call, 1)));
-            case "format", "strftime" ->
-                ((FunctionExpression) call).getArguments().size() == 2 && argument(call, 1) instanceof Format pattern
-                        ? DateSql.format(local(argument(call, 0)), pattern.getFormat())
+            case "extract" ->
+                DateSql.extract(
+                        unitOf(call), (unitOf(call).equals("EPOCH") ? withUtcText() : this).local(argument(call, 1)));
+            case "format", "strftime", "date", "time", "datetime", "julianday", "unixepoch" -> {
+                FunctionExpression function = (FunctionExpression) call;
+                if (function.getArguments().size() == 2 && argument(call, 1) instanceof Format pattern) {
+                    yield DateSql.format(local(argument(call, 0)), pattern.getFormat());
+                }
+                yield !name.equals("format") && hasDateArgument(function) ? nativeCall(function) : null;
+            }
+            case "concat" ->
+                hasDateArgument((FunctionExpression) call)
+                        ? ((FunctionExpression) call)
+                                .getArguments().stream().map(this::string).collect(Collectors.joining("||", "(", ")"))
                         : null;
             case "timestampdiff" -> {
                 ZoneId zone = zone(Kind.of(argument(call, isNow(argument(call, 1)) ? 2 : 1)));
-                DateExpressions ends = isNow(argument(call, 1)) || isNow(argument(call, 2)) ? withUtcText() : this;
+                DateExpressions ends = comparing(List.of(argument(call, 1), argument(call, 2)));
                 yield DateSql.between(
                         unitOf(call), ends.millis(argument(call, 1), zone), ends.millis(argument(call, 2), zone));
             }
-            case "cast" -> {
-                Kind source = Kind.of(argument(call, 0));
-                yield source != null && SqlTypes.isCharacterType(typeOf(call))
-                        ? iso(source, local(argument(call, 0)))
+            case "cast" ->
+                hasDateArgument((FunctionExpression) call) && SqlTypes.isCharacterType(typeOf(call))
+                        ? string(argument(call, 0))
                         : null;
-            }
             default -> null;
         };
+    }
+
+    private static boolean hasDateArgument(FunctionExpression call) {
+        return call.getArguments().stream().anyMatch(argument -> Kind.of(argument) != null);
+    }
+
+    /** Returns a date as its local time in ISO form, and any other expression unchanged. */
+    private String string(SqlAstNode node) {
+        Kind kind = Kind.of(node);
+        return kind == null ? operands.apply(node) : iso(kind, local(node));
     }
 
     /** Returns an expression's value as the driver stores that kind. */

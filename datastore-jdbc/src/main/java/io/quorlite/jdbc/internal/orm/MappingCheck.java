@@ -1,13 +1,10 @@
 package io.quorlite.jdbc.internal.orm;
 
-import io.quorlite.jdbc.internal.SessionConnection;
 import io.quorlite.jdbc.internal.metadata.SqliteNames;
-import io.quorlite.jdbc.internal.value.DateStorage;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLSyntaxErrorException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +16,10 @@ import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.BootstrapContext;
-import org.hibernate.dialect.Dialect;
 import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.integrator.spi.Integrator;
-import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Constraint;
 import org.hibernate.mapping.ForeignKey;
@@ -36,6 +31,7 @@ import org.hibernate.service.spi.SessionFactoryServiceRegistry;
  * constraints that a schema update could not add.
  */
 public final class MappingCheck implements Integrator {
+    private static final String JPA_ACTION = "jakarta.persistence.schema-generation.database.action";
     private static final String UNIQUE_KEYS =
             "SELECT i.name, c.name FROM pragma_index_list(?1) i, pragma_index_info(i.name) c WHERE i.\"unique\""
                     + " AND NOT i.partial UNION SELECT '', name FROM pragma_table_info(?1) WHERE pk";
@@ -49,17 +45,36 @@ public final class MappingCheck implements Integrator {
         // By name, because an application with another database lacks the dialect's superclass.
         String dialect = factory.getJdbcServices().getDialect().getClass().getName();
         boolean isQuorlite = dialect.startsWith(getClass().getPackageName());
-        boolean updates = Stream.of("hibernate.hbm2ddl.auto", "jakarta.persistence.schema-generation.database.action")
-                .anyMatch(key -> "update"
-                        .equalsIgnoreCase(String.valueOf(factory.getProperties().get(key))));
-        if (isQuorlite || (dialect.equals(DialectSelection.COMMUNITY) && !DialectSelection.isHibernateTooOld())) {
-            factory.addObserver(new SessionFactoryObserver() {
-                @Override
-                public void sessionFactoryCreated(SessionFactory created) {
-                    check(model, factory.getJdbcServices(), isQuorlite, updates);
-                }
-            });
+        if (!isQuorlite && (!dialect.equals(DialectSelection.COMMUNITY) || DialectSelection.isHibernateTooOld())) {
+            return;
         }
+        JdbcServices services = factory.getJdbcServices();
+        Check dates = connection -> ((QuorliteDialect) services.getDialect())
+                .dateColumns()
+                .sample(connection, model.collectTableMappings());
+        boolean dropsTables = schemaActionIs(factory, "hibernate.hbm2ddl.auto", "create|create-drop|truncate")
+                || schemaActionIs(factory, JPA_ACTION, "drop-and-create|create-drop|truncate");
+        boolean updates =
+                Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION).anyMatch(key -> schemaActionIs(factory, key, "update"));
+        if (isQuorlite && !dropsTables) {
+            run(dates, services, true); // Hibernate translates the entities' inserts before it calls an observer
+        }
+        factory.addObserver(new SessionFactoryObserver() {
+            @Override
+            public void sessionFactoryCreated(SessionFactory created) {
+                if (!isQuorlite) {
+                    run(MappingCheck::rejectQuorlite, services, false);
+                } else if (dropsTables) {
+                    run(dates, services, true);
+                } else if (updates) {
+                    run(connection -> checkConstraints(connection, model), services, true);
+                }
+            }
+        });
+    }
+
+    private static boolean schemaActionIs(SessionFactoryImplementor factory, String key, String pattern) {
+        return String.valueOf(factory.getProperties().get(key)).strip().matches("(?i)" + pattern);
     }
 
     @Override
@@ -73,23 +88,16 @@ public final class MappingCheck implements Integrator {
                 .toList();
     }
 
-    private static void check(Metadata model, JdbcServices services, boolean hasDialect, boolean updates) {
+    private interface Check {
+        void run(Connection connection) throws SQLException;
+    }
+
+    private static void run(Check check, JdbcServices services, boolean hasDialect) {
         JdbcConnectionAccess connections = services.getBootstrapJdbcConnectionAccess();
         try {
             Connection connection = connections.obtainConnection();
             try {
-                if (hasDialect) {
-                    for (Table table : model.collectTableMappings()) {
-                        checkDates(connection, table, services.getDialect());
-                        if (updates && table.isPhysicalTable()) {
-                            checkConstraints(connection, table);
-                        }
-                    }
-                } else if (SqliteNames.DRIVER_NAME.equals(
-                        connection.getMetaData().getDriverName())) {
-                    throw new HibernateException(
-                            "Hibernate chose SQLiteDialect without the connection's metadata, and would compare dates wrongly; remove hibernate.dialect or spring.jpa.database-platform, and allow JDBC metadata access");
-                }
+                check.run(connection);
             } finally {
                 connections.releaseConnection(connection);
             }
@@ -104,47 +112,18 @@ public final class MappingCheck implements Integrator {
         }
     }
 
-    /**
-     * Samples the date columns for values of another {@code date_class}. SQLite sorts every number before every text.
-     */
-    private static void checkDates(Connection connection, Table table, Dialect dialect) throws SQLException {
-        DateStorage dates = connection.unwrap(SessionConnection.class).dates();
-        String mismatch = dates.isNumeric()
-                ? "v > ''"
-                : DateExpressions.recognizesUtcText(dates) ? "v < '' OR v = datetime(v)" : "v < ''";
-        for (Column column : table.getColumns()) {
-            if (!table.isPhysicalTable()
-                    || !(column.getValue() instanceof BasicValue value)
-                    || DateExpressions.Kind.of(value.resolve().getJdbcType().getDefaultSqlTypeCode()) == null) {
-                continue;
-            }
-
-            for (String order : List.of("", "ORDER BY rowid DESC")) {
-                if (hasRow(
-                        connection,
-                        "SELECT 1 FROM (SELECT `%s` v FROM `%s` %s LIMIT 5000) WHERE %s LIMIT 1"
-                                .formatted(column.getName(), table.getName(), order, mismatch))) {
-                    String message = "column " + table.getName() + "." + column.getName()
-                            + " has dates that do not match date_class=" + dates.dateClass()
-                            + ", so queries may be slow or wrong; convert them as docs/guides/spring.md describes";
-                    if (dates.dateClass() == DateStorage.DateClass.ISO) {
-                        throw new HibernateException(message);
-                    }
-                    warn(message); // earlier releases started with such data
-                    if (DateExpressions.recognizesUtcText(dates)) {
-                        ((QuorliteDialect) dialect).addMixedColumn(table.getName(), column.getName());
-                    }
-                    break;
-                }
-            }
+    private static void rejectQuorlite(Connection connection) throws SQLException {
+        if (SqliteNames.DRIVER_NAME.equals(connection.getMetaData().getDriverName())) {
+            throw new HibernateException(
+                    "Hibernate chose SQLiteDialect without the connection's metadata, and would compare dates wrongly; remove hibernate.dialect or spring.jpa.database-platform, and allow JDBC metadata access");
         }
     }
 
-    private static boolean hasRow(Connection connection, String query) throws SQLException {
-        try (PreparedStatement sample = connection.prepareStatement(query)) {
-            return sample.executeQuery().next();
-        } catch (SQLSyntaxErrorException missing) {
-            return false; // the table has no rowid, or a script creates the table or column later
+    private static void checkConstraints(Connection connection, Metadata model) throws SQLException {
+        for (Table table : model.collectTableMappings()) {
+            if (table.isPhysicalTable()) {
+                checkConstraints(connection, table);
+            }
         }
     }
 
@@ -191,7 +170,7 @@ public final class MappingCheck implements Integrator {
         }
     }
 
-    private static void warn(String message) {
+    static void warn(String message) {
         System.getLogger(MappingCheck.class.getName()).log(System.Logger.Level.WARNING, message);
     }
 }

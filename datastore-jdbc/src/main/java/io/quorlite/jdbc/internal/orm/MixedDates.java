@@ -1,10 +1,11 @@
 package io.quorlite.jdbc.internal.orm;
 
 import java.util.HashMap;
-import java.util.Locale;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.hibernate.sql.ast.tree.SqlAstNode;
+import org.hibernate.sql.ast.tree.cte.CteTableGroup;
 import org.hibernate.sql.ast.tree.expression.CaseSearchedExpression;
 import org.hibernate.sql.ast.tree.expression.CaseSimpleExpression;
 import org.hibernate.sql.ast.tree.expression.ColumnReference;
@@ -13,29 +14,22 @@ import org.hibernate.sql.ast.tree.expression.FunctionExpression;
 import org.hibernate.sql.ast.tree.expression.SqlSelectionExpression;
 import org.hibernate.sql.ast.tree.from.NamedTableReference;
 import org.hibernate.sql.ast.tree.from.TableGroup;
+import org.hibernate.sql.ast.tree.from.TableReference;
 import org.hibernate.sql.ast.tree.select.QuerySpec;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The expressions of one query that may yield text which the driver did not write, beside the driver's own dates.
- * Release 0.5, column defaults and SQL scripts write such text. A query converts it only to compare or sort it, and
- * never changes a stored value.
- */
+/** The expressions of one query that may yield the text of a {@linkplain DateColumns mixed column}. */
 final class MixedDates {
     /** The functions that return one of their arguments. */
     static final Set<String> CHOICES = Set.of("coalesce", "ifnull", "nullif", "least", "greatest", "min", "max");
 
     private final Set<String> columns;
     private final Map<String, String> tablesByAlias = new HashMap<>();
+    private final Set<String> derivedAliases = new HashSet<>();
 
-    /** Takes the {@link #name names} of the columns in which the start found such text. */
-    MixedDates(Set<String> columns) {
-        this.columns = columns;
-    }
-
-    static String name(String table, String column) {
-        return (table + "." + column).replaceAll("[\"`]", "").toLowerCase(Locale.ROOT);
+    MixedDates(DateColumns columns) {
+        this.columns = columns.mixed();
     }
 
     /** Records the aliases of a query's tables. */
@@ -46,10 +40,16 @@ final class MixedDates {
     }
 
     private void enter(TableGroup group) {
-        if (group.isInitialized() && group.getPrimaryTableReference() instanceof NamedTableReference table) {
-            tablesByAlias.put(table.getIdentificationVariable(), table.getTableExpression());
-            group.visitTableGroupJoins(join -> enter(join.getJoinedGroup()));
+        if (!group.isInitialized()) {
+            return;
         }
+        TableReference reference = group.getPrimaryTableReference();
+        if (reference instanceof NamedTableReference table && !(group instanceof CteTableGroup)) {
+            tablesByAlias.put(table.getIdentificationVariable(), table.getTableExpression());
+        } else if (reference != null) {
+            derivedAliases.add(reference.getIdentificationVariable());
+        }
+        group.visitTableGroupJoins(join -> enter(join.getJoinedGroup()));
     }
 
     /** Returns whether an expression may yield such text. */
@@ -81,9 +81,12 @@ final class MixedDates {
         if (column == null) {
             return node instanceof CaseSearchedExpression || node instanceof CaseSimpleExpression;
         }
+        if (column.isColumnExpressionFormula() || derivedAliases.contains(column.getQualifier())) {
+            return true;
+        }
         String table = tablesByAlias.get(column.getQualifier());
         return table == null || table.startsWith("(") // unknown, or a union of subclasses
-                ? columns.stream().anyMatch(known -> known.endsWith(name("", column.getColumnExpression())))
-                : columns.contains(name(table, column.getColumnExpression()));
+                ? columns.stream().anyMatch(known -> known.endsWith(DateColumns.name("", column.getColumnExpression())))
+                : columns.contains(DateColumns.name(table, column.getColumnExpression()));
     }
 }

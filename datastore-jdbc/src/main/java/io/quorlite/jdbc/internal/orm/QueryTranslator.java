@@ -21,6 +21,7 @@ import org.hibernate.query.sqm.ComparisonOperator;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
 import org.hibernate.sql.ast.spi.SqlSelection;
+import org.hibernate.sql.ast.tree.MutationStatement;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.Statement;
 import org.hibernate.sql.ast.tree.expression.AggregateFunctionExpression;
@@ -42,11 +43,17 @@ import org.hibernate.sql.ast.tree.expression.SqlTupleContainer;
 import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
 import org.hibernate.sql.ast.tree.predicate.BetweenPredicate;
 import org.hibernate.sql.ast.tree.predicate.InListPredicate;
+import org.hibernate.sql.ast.tree.predicate.InSubQueryPredicate;
 import org.hibernate.sql.ast.tree.select.QuerySpec;
+import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.ast.tree.select.SortSpecification;
 import org.hibernate.sql.ast.tree.update.Assignment;
 import org.hibernate.sql.exec.spi.JdbcOperation;
+import org.hibernate.sql.model.ast.ColumnValueBinding;
 import org.hibernate.sql.model.ast.ColumnWriteFragment;
+import org.hibernate.sql.model.ast.TableInsert;
+import org.hibernate.sql.model.ast.TableMutation;
+import org.hibernate.sql.model.ast.TableUpdate;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
@@ -63,14 +70,20 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private final Set<SqlAstNode> numbers = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<SqlAstNode> sortKeys = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<SqlAstNode> windowed = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final Set<SqlAstNode> valuesOfMixedColumns = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The {@linkplain DateColumns#name name} of the date column that receives each assigned value. */
+    private final Map<SqlAstNode, String> targets = new IdentityHashMap<>();
+
+    private final Statement statement;
+    private final DateColumns columns;
     private final DateExpressions dates;
     private final MixedDates mixed;
 
-    QueryTranslator(
-            SessionFactoryImplementor factory, Statement statement, DateStorage storage, Set<String> mixedColumns) {
+    QueryTranslator(SessionFactoryImplementor factory, Statement statement, DateStorage storage, DateColumns columns) {
         super(factory, statement);
-        mixed = new MixedDates(mixedColumns);
+        this.statement = statement;
+        this.columns = columns;
+        mixed = new MixedDates(columns);
         TimeZone zone = factory.getSessionFactoryOptions().getJdbcTimeZone();
         dates = new DateExpressions(
                 storage,
@@ -107,14 +120,60 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
      * Makes a date function, such as {@code current_timestamp}, yield the form of the column or expression that
      * receives its value.
      */
-    private void assign(SqlAstNode target, @Nullable SqlAstNode value) {
+    private void assign(SqlAstNode target, @Nullable SqlAstNode assigned) {
         Kind kind = neededKind(target);
-        if (kind != null && value != null) {
+        if (kind != null && assigned != null) {
+            SqlAstNode value =
+                    assigned instanceof Expression path && isColumn(path) ? path.getColumnReference() : assigned;
             neededKinds.put(value, kind);
-            if (target instanceof ColumnReference ? mixed.includes(target) : valuesOfMixedColumns.contains(target)) {
-                valuesOfMixedColumns.add(value);
+            if (target instanceof ColumnReference column && statement instanceof MutationStatement mutation) {
+                String table = mutation.getTargetTable().getTableExpression();
+                targets.put(value, DateColumns.name(table, column.getColumnExpression()));
+            } else if (targets.containsKey(target)) {
+                targets.put(value, targets.get(target));
             }
         }
+    }
+
+    /** Returns an assigned value in the form of its column, or null if the usual translation yields that form. */
+    private @Nullable String assignedValue(Expression value, String column) {
+        Kind kind = Objects.requireNonNull(neededKinds.get(value));
+        boolean keepsText = columns.mixed().contains(column) && kind != Kind.UTC_TIME;
+        if (DateExpressions.derivesFromNow(value)) {
+            if (keepsText) {
+                return dates.asUtcText(kind, value);
+            }
+            columns.noteCurrentTime(column);
+            return null;
+        }
+        if (!mixed.includes(value)) {
+            return null;
+        }
+        if (!keepsText) {
+            return dates.withUtcText().as(kind, value);
+        }
+        // The zone of the text is unknown, so the result of arithmetic stays text.
+        return value instanceof FunctionExpression call
+                        && call.getFunctionName().equals("timestampadd")
+                ? "iif(%s,%s,%s)"
+                        .formatted(
+                                dates.isForeignText(operand(call.getArguments().get(2))),
+                                dates.asForeignText(kind, value),
+                                dates.as(kind, value))
+                : null;
+    }
+
+    /** Appends a converted value, and returns true, if the node is a sort key or an assigned value that needs it. */
+    private boolean appendConverted(Expression node) {
+        String column = targets.get(node);
+        String sql = column == null ? null : assignedValue(node, column);
+        if (column == null || sql == null) {
+            return appendSortKey(node, node);
+        }
+        targets.remove(node); // the conversion contains the node itself
+        append(sql);
+        targets.put(node, column);
+        return true;
     }
 
     /** Prepares a value that a conditional expression may return. */
@@ -164,8 +223,15 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitColumnReference(ColumnReference column) {
-        if (!appendSortKey(column, column)) {
+        if (!appendConverted(column)) {
             super.visitColumnReference(column);
+        }
+    }
+
+    @Override
+    public void visitSelectStatement(SelectStatement query) {
+        if (!appendConverted(query)) {
+            super.visitSelectStatement(query);
         }
     }
 
@@ -178,7 +244,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitSelfRenderingExpression(SelfRenderingExpression expression) {
-        if (appendSortKey(expression, expression)) {
+        if (appendConverted(expression)) {
             return;
         }
         Kind kind = Kind.of(expression);
@@ -186,7 +252,6 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         if (expression instanceof FunctionExpression call) {
             List<? extends SqlAstNode> arguments = call.getArguments();
             if (MixedDates.CHOICES.contains(call.getFunctionName())) {
-
                 arguments.forEach(argument -> yields(expression, argument));
                 if (kind != null
                         && call instanceof AggregateFunctionExpression aggregate
@@ -195,16 +260,6 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                         && mixed.includes(call)) {
                     sql = dates.extreme(call.getFunctionName(), kind, arguments.get(0));
                 }
-            } else if (call.getFunctionName().equals("timestampadd")
-                    && kind == Kind.TIMESTAMP
-                    && neededKinds.get(call) == kind
-                    && mixed.includes(arguments.get(2))) {
-                // The zone of the text is unknown, so the result stays text if its column already has some.
-                sql = valuesOfMixedColumns.contains(call)
-                        ? "iif(%s,%s,%s)"
-                                .formatted(
-                                        dates.isForeignText(operand(arguments.get(2))), dates.asForeignText(call), sql)
-                        : dates.withUtcText().as(kind, call);
             } else if (call.getFunctionName().equals("locate") && arguments.size() == 3) {
                 sql = "(instr(substr(%2$s,%3$s),%1$s)+sign(instr(substr(%2$s,%3$s),%1$s))*(%3$s-1))"
                         .formatted(operand(arguments.get(0)), operand(arguments.get(1)), operand(arguments.get(2)));
@@ -223,18 +278,19 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     protected void visitCaseSearchedExpression(CaseSearchedExpression expression, boolean inSelect) {
-        expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
-        yields(expression, expression.getOtherwise());
-        if (!appendSortKey(expression, expression)) {
+        if (!appendConverted(expression)) {
+            expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
+            yields(expression, expression.getOtherwise());
             super.visitCaseSearchedExpression(expression, inSelect);
         }
     }
 
     @Override
     protected void visitCaseSimpleExpression(CaseSimpleExpression expression, boolean inSelect) {
-        expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
-        yields(expression, expression.getOtherwise());
-        if (!appendSortKey(expression, expression)) {
+        if (!appendConverted(expression)) {
+            expression.getWhenFragments().forEach(when -> markNumber(when.getCheckValue()));
+            expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
+            yields(expression, expression.getOtherwise());
             super.visitCaseSimpleExpression(expression, inSelect);
         }
     }
@@ -243,6 +299,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     protected void visitSetAssignment(Assignment assignment) {
         assign(assignment.getAssignable().getColumnReferences().get(0), assignment.getAssignedValue());
         super.visitSetAssignment(assignment);
+        targets.clear(); // other clauses may share a column's node
     }
 
     @Override
@@ -269,21 +326,64 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     public void visitColumnWriteFragment(ColumnWriteFragment value) {
         Kind kind = Kind.of(value);
         if (kind != null && getDialect().currentTimestamp().equals(value.getFragment())) {
-            append(dates.now(kind));
-        } else {
-            super.visitColumnWriteFragment(value);
+            String column = columnOf(value);
+            if (!columns.mixed().contains(column)) {
+                columns.noteCurrentTime(column);
+                append(dates.now(kind));
+                return;
+            }
         }
+        super.visitColumnWriteFragment(value);
+    }
+
+    /** Returns the name of the column that an entity's insert or update sets to a value. */
+    private String columnOf(ColumnWriteFragment value) {
+        List<ColumnValueBinding> bindings = statement instanceof TableInsert insert
+                ? insert.getValueBindings()
+                : statement instanceof TableUpdate<?> update ? update.getValueBindings() : List.of();
+        return bindings.stream()
+                .filter(binding -> binding.getValueExpression() == value)
+                .map(binding -> DateColumns.name(
+                        ((TableMutation<?>) statement).getTableName(),
+                        binding.getColumnReference().getColumnExpression()))
+                .findFirst()
+                .orElse("");
     }
 
     @Override
     protected void renderComparison(Expression left, ComparisonOperator operator, Expression right) {
+        if (right instanceof Any || right instanceof Every) {
+            markNumber(left);
+        }
         if (right instanceof Any any) {
             append(quantified(operand(left), operator, any.getSubquery(), false));
         } else if (right instanceof Every every) {
             append(quantified(operand(left), operator, every.getSubquery(), true));
+        } else if ((operator == ComparisonOperator.EQUAL || operator == ComparisonOperator.NOT_EQUAL)
+                && (isDecimalParameter(left) ? isColumn(right) : isDecimalParameter(right) && isColumn(left))) {
+            // A TEXT column holds the parameter's text, and a computed column matches only its number.
+            append("%1$s%2$s in (%3$s,0+%3$s)"
+                    .formatted(
+                            operand(isColumn(left) ? left : right),
+                            operator == ComparisonOperator.EQUAL ? "" : " not",
+                            operand(isColumn(left) ? right : left)));
         } else if (!compareDates(List.of(left, right), "%s" + operator.sqlText() + "%s")) {
-            super.renderComparison(left, operator, right);
+            if (operator == ComparisonOperator.DISTINCT_FROM || operator == ComparisonOperator.NOT_DISTINCT_FROM) {
+                append(operand(left) + operator.sqlText() + operand(right));
+            } else {
+                super.renderComparison(left, operator, right);
+            }
         }
+    }
+
+    private static boolean isDecimalParameter(Expression side) {
+        return side instanceof SqmParameterInterpretation && SqlTypes.isNumericOrDecimal(DateExpressions.typeOf(side));
+    }
+
+    @Override
+    public void visitInSubQueryPredicate(InSubQueryPredicate predicate) {
+        markNumber(predicate.getTestExpression());
+        super.visitInSubQueryPredicate(predicate);
     }
 
     /** Emulates {@code ALL} and {@code ANY}. The superclass swaps their operands. */
@@ -313,7 +413,8 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitInListPredicate(InListPredicate list) {
-        if (!isColumn(list.getTestExpression())) {
+        ColumnReference column = list.getTestExpression().getColumnReference();
+        if (column == null || column.isColumnExpressionFormula()) {
             list.getListExpressions().forEach(this::markNumber);
         }
         super.visitInListPredicate(list);
@@ -321,10 +422,12 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     /** Prepares a comparison. Also appends it, and returns true, if its sides may be dates in different forms. */
     private boolean compareDates(List<Expression> sides, String format) {
-        if (!isColumn(sides.get(0)) && !sides.stream().skip(1).allMatch(QueryTranslator::isColumn)) {
-            sides.forEach(this::markNumber);
-        }
+        sides.stream().filter(SqmParameterInterpretation.class::isInstance).forEach(this::markNumber);
         List<Kind> kinds = sides.stream().map(Kind::of).filter(Objects::nonNull).toList();
+        if (!kinds.isEmpty() && sides.stream().anyMatch(DateExpressions::isNativeText)) {
+            append(format.formatted(sides.stream().map(dates::text).toArray()));
+            return true;
+        }
         if (kinds.size() < sides.size()) {
             return false;
         }
@@ -371,7 +474,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         return true;
     }
 
-    /** Converts a decimal, which the driver binds as text. SQLite converts it only in a comparison with a column. */
+    /** Converts a decimal, which the driver binds as text. SQLite converts it only beside a stored column. */
     @Override
     public void visitParameter(JdbcParameter parameter) {
         boolean isText = numbers.contains(parameter) && SqlTypes.isNumericOrDecimal(DateExpressions.typeOf(parameter));

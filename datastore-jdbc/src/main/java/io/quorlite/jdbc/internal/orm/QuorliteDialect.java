@@ -3,8 +3,6 @@ package io.quorlite.jdbc.internal.orm;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.sql.Types;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.TypeContributions;
@@ -36,13 +34,12 @@ import org.hibernate.tool.schema.spi.Exporter;
  */
 final class QuorliteDialect extends SQLiteDialect {
     private final DateStorage dates;
-
-    /** The date columns in which the start found text that the driver did not write. */
-    private final Set<String> mixedColumns = ConcurrentHashMap.newKeySet();
+    private final DateColumns dateColumns;
 
     private QuorliteDialect(DialectResolutionInfo info, DateStorage dates) {
         super(info);
         this.dates = dates;
+        this.dateColumns = new DateColumns(dates);
     }
 
     /**
@@ -53,9 +50,8 @@ final class QuorliteDialect extends SQLiteDialect {
         return new QuorliteDialect(info, dates);
     }
 
-    /** Makes queries convert the values of a date column before they compare or sort them. */
-    void addMixedColumn(String table, String column) {
-        mixedColumns.add(MixedDates.name(table, column));
+    DateColumns dateColumns() {
+        return dateColumns;
     }
 
     @Override
@@ -64,7 +60,7 @@ final class QuorliteDialect extends SQLiteDialect {
             @Override
             protected <T extends JdbcOperation> SqlAstTranslator<T> buildTranslator(
                     SessionFactoryImplementor factory, Statement statement) {
-                return new QueryTranslator<>(factory, statement, dates, mixedColumns);
+                return new QueryTranslator<>(factory, statement, dates, dateColumns);
             }
         };
     }

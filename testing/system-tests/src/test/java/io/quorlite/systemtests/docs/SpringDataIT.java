@@ -85,8 +85,10 @@ class SpringDataIT {
         assertThat(comparison.onExit()).succeedsWithin(Duration.ofMinutes(10));
 
         String output = Files.readString(folder.resolve("out"));
+        assertThat(output.lines().filter(line -> line.contains("WARN")))
+                .allMatch(line -> line.contains("gets the current time as a number"));
         assertThat(output)
-                .doesNotContain("DIFFERENT", "WARN")
+                .doesNotContain("DIFFERENT")
                 .contains("compared ", "\nSlice uses QuorliteDataSource", "UnreplacedSlice uses QuorliteDataSource")
                 .containsPattern("changed read .remote iso.*its thread used a second connection")
                 .contains("does not support the date pattern MMMM", "truncation is not supported");

@@ -35,6 +35,7 @@ import java.util.Date;
 import java.util.GregorianCalendar;
 import java.util.UUID;
 import org.hibernate.annotations.CurrentTimestamp;
+import org.hibernate.annotations.Formula;
 
 /** An entity with each basic type, and the entities for the other ID strategies. */
 @Entity
@@ -64,6 +65,9 @@ class Item {
 
     @CurrentTimestamp
     LocalDateTime touchedHere;
+
+    @Formula("price * 2")
+    BigDecimal doubled;
 
     Month numbered = Month.MAY;
     int hall = 1;

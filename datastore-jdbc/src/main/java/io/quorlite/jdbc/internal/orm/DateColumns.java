@@ -1,0 +1,106 @@
+package io.quorlite.jdbc.internal.orm;
+
+import io.quorlite.jdbc.internal.value.DateStorage;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.hibernate.HibernateException;
+import org.hibernate.mapping.BasicValue;
+import org.hibernate.mapping.Column;
+import org.hibernate.mapping.Table;
+
+/**
+ * The forms in which the mapped date columns hold their values, as sampled at Hibernate's start. Thread-safe.
+ *
+ * <p>A <i>mixed</i> column may hold text that the driver did not write. Release 0.5, column defaults and SQL scripts
+ * write such text. Native SQL may rely on that form, so the column keeps getting the current time as text.
+ */
+final class DateColumns {
+    private final DateStorage storage;
+    private final Set<String> mixed = ConcurrentHashMap.newKeySet();
+    private final Set<String> empty = ConcurrentHashMap.newKeySet();
+
+    DateColumns(DateStorage storage) {
+        this.storage = storage;
+    }
+
+    static String name(String table, String column) {
+        return (table + "." + column).replaceAll("[\"`]", "").toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the {@link #name names} of the mixed columns. */
+    Set<String> mixed() {
+        return mixed;
+    }
+
+    /** Warns once if a column gets the current time as a number, although the application may expect text there. */
+    void noteCurrentTime(String name) {
+        if (storage.isNumeric() && empty.remove(name)) {
+            MappingCheck.warn("column " + name + " gets the current time as a number (date_class=" + storage.dateClass()
+                    + "), but release 0.5 wrote text; if native SQL compares the column with text such as"
+                    + " datetime('now'), use date_class=iso as docs/guides/spring.md describes");
+        }
+    }
+
+    /** Samples the columns for values of another {@code date_class}. SQLite sorts every number before every text. */
+    void sample(Connection connection, Collection<Table> tables) throws SQLException {
+        for (Table table : tables) {
+            for (Column column : table.getColumns()) {
+                if (table.isPhysicalTable()
+                        && column.getValue() instanceof BasicValue value
+                        && DateExpressions.Kind.of(value.resolve().getJdbcType().getDefaultSqlTypeCode()) != null) {
+                    sample(connection, table.getName(), column.getName());
+                }
+            }
+        }
+        if (!mixed.isEmpty()) {
+            mixed.addAll(empty); // the application would have written text into these columns too
+        }
+    }
+
+    private void sample(Connection connection, String table, String column) throws SQLException {
+        String mismatch = storage.isNumeric()
+                ? "v > ''"
+                : DateExpressions.recognizesUtcText(storage)
+                        ? "v < '' OR v IN (datetime(v), date(v), time(v))"
+                        : "v < ''";
+        long values = 0;
+        for (String order : List.of("", "ORDER BY rowid DESC")) {
+            try (PreparedStatement query =
+                    connection.prepareStatement("SELECT count(v), max(%s) FROM (SELECT `%s` v FROM `%s` %s LIMIT 5000)"
+                            .formatted(mismatch, column, table, order))) {
+                ResultSet found = query.executeQuery();
+                if (found.next() && found.getBoolean(2)) {
+                    foundMismatch(table, column);
+                    return;
+                }
+                values += found.getLong(1);
+            } catch (SQLSyntaxErrorException missing) {
+                break; // the table has no rowid, or the table or column is created later
+            }
+        }
+        if (values == 0) {
+            empty.add(name(table, column));
+        }
+    }
+
+    private void foundMismatch(String table, String column) {
+        String message = "column " + table + "." + column + " has dates that do not match date_class="
+                + storage.dateClass()
+                + ", so queries may be slow or wrong; convert them as docs/guides/spring.md describes";
+        if (storage.dateClass() == DateStorage.DateClass.ISO) {
+            throw new HibernateException(message);
+        }
+        MappingCheck.warn(message); // earlier releases started with such data
+        if (DateExpressions.recognizesUtcText(storage)) {
+            mixed.add(name(table, column));
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.quorlite.jdbc.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.jdbc.QuorliteDataSource;
+import io.quorlite.jdbc.session.PlainSessionSource;
+import io.quorlite.testing.Full;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.Query;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TimeZone;
+import java.util.logging.Logger;
+import javax.sql.DataSource;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.hibernate.annotations.CurrentTimestamp;
+import org.hibernate.annotations.Formula;
+import org.hibernate.cfg.Configuration;
+import org.hibernate.community.dialect.SQLiteDialect;
+import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Compares Quorlite's dialect with the community's, which applications used with release 0.5, on that release's data.
+ */
+@Full
+class HibernateUpgradeTest {
+    /** Statements that are separated by semicolons. A "!" marks native SQL. Each line is rolled back. */
+    private static final String QUERIES = """
+        !select id, typeof(created), typeof(seen), typeof(began), typeof(ended), typeof(due) from Job
+        !delete from Job where created < datetime('now', '-1 day')
+        !select id from Job where began > datetime('now', '-1 day') and seen > datetime('now', '-1 day')
+        !select id from Job order by began desc
+        delete from Job where began < function('datetime', 'now', '-1 day')
+        select id from Job where function('datetime', began, '+2 hours') > current_timestamp
+        select id from Job where began > function('datetime', current_timestamp, '-2 hours')
+        select length(function('strftime', '%Y-%m', created)) from Job
+        select id from Job where timestampdiff(second, began, coalesce(ended, current_timestamp)) between 3000 and 4000
+        select id from Job where extract(epoch from current_timestamp) - extract(epoch from began) between 3000 and 4000
+        select j.id from Job j order by (select max(k.began) from Job k where k.id = j.id) desc
+        select x.i from (select id i, began b from Job) x order by x.b desc
+        with x as (select id i, began b from Job) select x.i from x x order by x.b desc
+        select id from Job order by latest desc, id desc
+        select id from Job where began = (select max(began) filter (where id > 0) from Job)
+        update Job set ended = began; select id from Job order by ended desc; select id from Job where ended = began
+        update Job set note = 'due ' || current_date; select length(note) from Job
+        update Job set ended = case when id = 1 then began else current_timestamp end; !select typeof(ended) from Job
+        insert into Job(id, created, seen, began) select id + 9, created, instant, current_timestamp from Job; !select distinct typeof(began) from Job
+        update Job set due = current_date; !select distinct length(due) from Job""";
+
+    /** The community's dialect under a name that Quorlite does not replace. */
+    public static final class Community extends SQLiteDialect {
+        public Community(DialectResolutionInfo info) {
+            super(info);
+        }
+    }
+
+    @Entity(name = "Job")
+    static class Job {
+        @Id
+        Integer id;
+
+        @CurrentTimestamp
+        LocalDateTime created;
+
+        @CurrentTimestamp
+        Instant seen;
+
+        LocalDateTime began;
+        LocalDateTime ended;
+        LocalDate due;
+        String note;
+
+        @Formula("coalesce(ended, began)")
+        LocalDateTime latest;
+    }
+
+    private final TimeZone originalZone = TimeZone.getDefault();
+    private final Logger log = Logger.getLogger("io.quorlite.jdbc.internal.orm.MappingCheck");
+    private final List<String> warnings = new ArrayList<>();
+
+    @TempDir
+    Path temp;
+
+    @BeforeEach
+    void captureWarnings() {
+        log.setFilter(warning -> !warnings.add(warning.getMessage()));
+    }
+
+    @AfterEach
+    void restore() {
+        log.setFilter(null);
+        TimeZone.setDefault(originalZone);
+    }
+
+    private DataSource database(String name, String dateClass) {
+        return new QuorliteDataSource(new PlainSessionSource(temp.resolve(name)), Map.of("date_class", dateClass));
+    }
+
+    private static SessionFactory factory(DataSource database, boolean community) {
+        Configuration configuration =
+                new Configuration().addAnnotatedClass(Job.class).setProperty("hibernate.hbm2ddl.auto", "update");
+        configuration.getProperties().put("hibernate.connection.datasource", database);
+        if (community) {
+            configuration.setProperty("hibernate.dialect", Community.class.getName());
+        }
+        return configuration.buildSessionFactory();
+    }
+
+    private static void persist(Session session, int id) {
+        Job job = new Job();
+        job.id = id;
+        session.persist(job);
+        session.flush();
+    }
+
+    private static String run(Session session, String line) {
+        StringBuilder results = new StringBuilder(line + " ->");
+        for (String text : line.split("; ", -1)) {
+            Query query = text.startsWith("!")
+                    ? session.createNativeQuery(text.substring(1), Object.class)
+                    : session.createQuery(text, null);
+            results.append(' ')
+                    .append(
+                            text.matches("!?(update|delete|insert) .*")
+                                    ? query.executeUpdate()
+                                    : Arrays.deepToString(query.getResultList().toArray()));
+        }
+        return results.toString();
+    }
+
+    /** Writes two rows with the community's dialect and a third with the given one, which then runs the queries. */
+    private List<String> observe(String dateClass, boolean community) {
+        DataSource database = database(community + ".db", dateClass);
+        try (SessionFactory earlier = factory(database, true)) {
+            earlier.inTransaction(session -> {
+                persist(session, 1);
+                persist(session, 2);
+                run(session, "!update Job set began = datetime('now', iif(id = 1, '-3 days', '-1 hour'))");
+                run(session, "update Job set due = current_date");
+            });
+        }
+        try (SessionFactory factory = factory(database, community)) {
+            factory.inTransaction(session -> {
+                persist(session, 3);
+                run(session, "update Job set began = current_timestamp, due = current_date where id = 3");
+                run(session, "update Job set ended = current_timestamp where id > 1");
+            });
+            return QUERIES.lines()
+                    .map(line -> factory.fromTransaction(session -> {
+                        session.getTransaction().setRollbackOnly();
+                        return run(session, line);
+                    }))
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTC, integer", "America/New_York, integer", "Asia/Tokyo, real", "Asia/Tokyo, text"})
+    void keepsResultsOfQueriesOnUtcText(String zone, String dateClass) {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+
+        assertThat(observe(dateClass, false)).containsExactlyElementsOf(observe(dateClass, true));
+    }
+
+    @Test
+    void warnsOnceIfEmptyColumnGetsCurrentTimeAsNumber() {
+        try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
+            factory.inTransaction(session -> {
+                persist(session, 1);
+                run(session, "update Job set began = current_timestamp");
+                run(session, "update Job set began = coalesce(began, current_timestamp)");
+                assertThat(run(session, "!select typeof(created), typeof(began) from Job"))
+                        .endsWith("[[integer, integer]]");
+            });
+        }
+
+        assertThat(warnings)
+                .map(warning -> warning.replaceFirst(" gets the current time as a number.*", ""))
+                .containsExactlyInAnyOrder("column job.created", "column job.seen", "column job.began");
+    }
+
+    @Test
+    void convertsTextThatIsCopiedIntoColumnOfNumbers() {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        DataSource database = database("copy.db", "integer");
+        try (SessionFactory earlier = factory(database, true)) {
+            earlier.inTransaction(session -> run(
+                    session,
+                    "!insert into Job(id, created, seen, began, ended) values (1, 0, 0, '1970-01-01 00:00:01', 5)"));
+        }
+
+        try (SessionFactory factory = factory(database, false)) {
+            for (String value : List.of(
+                    "began",
+                    "coalesce(began, current_timestamp)",
+                    "case when began is null then ended else began end",
+                    "(select max(j.began) from Job j)",
+                    "began + 0 hour")) {
+                factory.inTransaction(session -> assertThat(
+                                run(session, "update Job set ended = " + value + "; !select ended || '' from Job"))
+                        .endsWith("[1000]"));
+            }
+        }
+    }
+}
