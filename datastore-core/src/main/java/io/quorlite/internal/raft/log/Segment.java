@@ -36,6 +36,12 @@ final class Segment implements Closeable {
      */
     private static final int EXTENSION_BYTES = 512 << 10;
 
+    /**
+     * The size of an append that triggers no preallocation. Zeros spare a sync the update of the file's size, which
+     * costs less than writing this many bytes twice.
+     */
+    static final int LARGE_APPEND_BYTES = 512 << 10;
+
     private final Disk disk;
     private final Path path;
     private final DiskFile file;
@@ -158,7 +164,9 @@ final class Segment implements Closeable {
      * @return the duration of the sync in nanoseconds
      */
     long append(RecordWriter writer, List<LogEntry> entries, long bytes) throws IOException {
-        allocate(Math.addExact(Math.toIntExact(end + bytes), RecordHeader.BYTES));
+        allocate(
+                Math.addExact(Math.toIntExact(end + bytes), RecordHeader.BYTES),
+                bytes < LARGE_APPEND_BYTES ? options.preallocateBytes() : 0);
         writtenEnd = Math.max(writtenEnd, end + bytes);
         writer.write(file, end, header.salt(), entries);
         long writtenNanos = System.nanoTime();
@@ -249,12 +257,12 @@ final class Segment implements Closeable {
      * Extends the preallocated part of the file to at least {@code needed} bytes before an append. Writes zeros only
      * after the offset {@code needed}, because the append itself writes the bytes before that offset.
      */
-    private void allocate(long needed) throws IOException {
+    private void allocate(long needed, int growthBytes) throws IOException {
         if (needed <= allocated) {
             return;
         }
         synchronized (allocation) {
-            long target = Math.min(allocated + options.preallocateBytes(), options.segmentBytes());
+            long target = Math.min(allocated + growthBytes, options.segmentBytes());
             writeZeros(file, needed, target);
             allocated = Math.max(needed, target);
         }

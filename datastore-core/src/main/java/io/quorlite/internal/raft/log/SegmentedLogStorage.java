@@ -329,7 +329,9 @@ public final class SegmentedLogStorage implements LogStorage {
         syncs.add(active.append(writer, taken, bytes));
         publish(active, taken);
         active.mark(writer, terms.last());
-        active.allocateAhead(preallocator, this::fail);
+        if (bytes < Segment.LARGE_APPEND_BYTES) {
+            active.allocateAhead(preallocator, this::fail);
+        }
         return count;
     }
 

@@ -369,6 +369,26 @@ class SegmentedLogStorageTest {
         log.shutdown();
     }
 
+    @Test
+    void largeAppendsWriteNoZerosAhead(@TempDir Path directory) throws IOException {
+        SegmentedLogStorage log = SegmentedLogStorage.open(
+                Disk.local(), directory, LogOptions.DEFAULT, Runnable::run, () -> 7, failures::add);
+        log.appendEntry(data(1, 1, 1 << 20));
+        log.appendEntry(data(2, 1, 1 << 20));
+        assertThat(segmentBytes(directory)).isLessThan((2 << 20) + 1024);
+
+        log.appendEntry(data(3, 1, 100));
+        assertThat(segmentBytes(directory)).isGreaterThan(4 << 20);
+        log.appendEntry(data(4, 1, 8 << 20));
+        log.shutdown();
+
+        SegmentedLogStorage reopened = SegmentedLogStorage.open(
+                Disk.local(), directory, LogOptions.DEFAULT, Runnable::run, () -> 7, failures::add);
+        assertThat(reopened.getLastLogIndex()).isEqualTo(4);
+        reopened.shutdown();
+        assertThat(failures).isEmpty();
+    }
+
     private static long segmentBytes(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             Path segment = files.filter(file -> Segment.isName(String.valueOf(file.getFileName())))
