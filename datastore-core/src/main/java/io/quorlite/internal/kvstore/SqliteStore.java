@@ -45,6 +45,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -308,6 +309,11 @@ public final class SqliteStore implements Store {
     @Override
     public @Nullable KeyValue previous(Bytes key, long main) {
         return keySpace.previous(key, main);
+    }
+
+    @Override
+    public Map<Bytes, KeyValue> previous(List<Bytes> keys, long main, long bytesMax) {
+        return keySpace.previous(keys, main, bytesMax);
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -146,6 +147,15 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      * revision above {@code main} has been compacted since that call.
      */
     @Nullable KeyValue previous(Bytes key, long main);
+
+    /**
+     * Returns the previous versions of many keys faster than single lookups. May omit any key.
+     *
+     * @param bytesMax the heap size of the result at which to stop
+     */
+    default Map<Bytes, KeyValue> previous(List<Bytes> keys, long main, long bytesMax) {
+        return Map.of();
+    }
 
     /**
      * Atomically commits the changes since {@link #begin}, together with the index and term of the last applied log

@@ -1,5 +1,6 @@
 package io.quorlite.internal.watch;
 
+import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.watch.WatchEvent;
@@ -43,8 +44,26 @@ final class EventMatcher {
         }
     }
 
+    /** Returns the keys whose previous versions {@link #match} will look up. */
+    static List<Bytes> keysToLookUp(WatcherIndex index, List<KeyEvent> events) {
+        List<Bytes> keys = new ArrayList<>();
+        List<WatcherGroup> groups = new ArrayList<>();
+        for (KeyEvent event : events) {
+            groups.clear();
+            index.collect(event, groups);
+            if (needsLookup(event, groups)) {
+                keys.add(event.kv().key());
+            }
+        }
+        return keys;
+    }
+
+    private static boolean needsLookup(KeyEvent event, List<WatcherGroup> groups) {
+        return event.prevKv() == null && !isCreate(event) && groups.stream().anyMatch(WatcherGroup::wantsPrevKv);
+    }
+
     private static WatchEvent share(KeyEvent event, List<WatcherGroup> groups, PreviousVersions previous) {
-        if (event.prevKv() != null || isCreate(event) || groups.stream().noneMatch(WatcherGroup::wantsPrevKv)) {
+        if (!needsLookup(event, groups)) {
             return new WatchEvent(event);
         }
         KeyValue kv = event.kv();

@@ -5,6 +5,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.watch.WatchEvent;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class LimitedPrevious implements PreviousVersions {
     private final PreviousVersions source;
     private final long bytesMax;
+    private Map<Bytes, KeyValue> preloaded = Map.of();
     private long bytes;
     private boolean exceeded;
 
@@ -22,14 +24,30 @@ final class LimitedPrevious implements PreviousVersions {
         this.bytesMax = bytesMax;
     }
 
+    /** Loads the previous versions of many keys at once. Call it at most once, before any lookup. */
+    void preload(List<Bytes> keys, long mainRevision) {
+        preloaded = source.beforeAll(keys, mainRevision, bytesMax);
+        preloaded.values().forEach(this::count);
+    }
+
+    private void count(KeyValue loaded) {
+        bytes += ResultMemory.bytesOf(1, loaded.value().length());
+    }
+
     @Override
     public @Nullable KeyValue before(Bytes key, long mainRevision) {
+        KeyValue known = preloaded.isEmpty() ? null : preloaded.get(key);
+        if (known != null) {
+            return known;
+        }
         if (bytes > bytesMax) {
             exceeded = true;
             return null;
         }
         KeyValue before = source.before(key, mainRevision);
-        bytes += before == null ? 0 : ResultMemory.bytesOf(1, before.value().length());
+        if (before != null) {
+            count(before);
+        }
         return before;
     }
 

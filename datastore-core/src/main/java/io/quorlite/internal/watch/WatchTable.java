@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * revision. A lagging watch has been sent all its events below its next revision, which is at most {@link #revision}.
  */
 final class WatchTable {
+    /** The number of events in one revision from which their previous versions are loaded together. */
+    private static final int PRELOAD_EVENTS_MIN = 64;
+
     private final WatchLimits limits;
     private final LongSupplier compactRevision;
     private final Set<HubStream> streams = new LinkedHashSet<>();
@@ -71,6 +74,9 @@ final class WatchTable {
         requireNext(mainRevision, events);
         startDue(mainRevision);
         LimitedPrevious limited = new LimitedPrevious(previous, limits.previousBytesMax());
+        if (events.size() >= PRELOAD_EVENTS_MIN) {
+            limited.preload(EventMatcher.keysToLookUp(live, events), mainRevision);
+        }
         Map<WatcherGroup, List<WatchEvent>> matches = EventMatcher.match(live, events, limited);
 
         List<Watcher> slow = new ArrayList<>();

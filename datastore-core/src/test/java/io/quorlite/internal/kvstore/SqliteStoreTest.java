@@ -28,6 +28,8 @@ import java.sql.PreparedStatement;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -234,6 +236,23 @@ class SqliteStoreTest {
         });
 
         assertThat(store.previous(Bytes.utf8("b"), 3)).isNull();
+    }
+
+    @Test
+    void loadsManyPreviousVersionsInFileOrderUpToLimit() {
+        List<Bytes> keys =
+                IntStream.range(0, 100).mapToObj(i -> Bytes.utf8("k" + i)).toList();
+        for (int i = 99; i >= 0; i--) {
+            fixture.txn("k" + i + "=" + i);
+        }
+        fixture.txn("-k7");
+        long main = fixture.txn("k0=new", "-k1", "k7=back");
+
+        Map<Bytes, KeyValue> all = store.previous(keys, main, Long.MAX_VALUE);
+
+        assertThat(all).hasSize(99).doesNotContainKey(keys.get(7));
+        assertThat(keys).allSatisfy(key -> assertThat(all.get(key)).isEqualTo(store.previous(key, main)));
+        assertThat(store.previous(keys, main, 1)).containsOnlyKeys(keys.subList(68, 100));
     }
 
     @Test

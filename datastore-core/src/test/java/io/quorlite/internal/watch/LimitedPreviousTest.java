@@ -12,11 +12,14 @@ import io.quorlite.watch.WatchSink;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LimitedPreviousTest {
@@ -87,6 +90,43 @@ class LimitedPreviousTest {
                 .isInstanceOfSatisfying(
                         WatchMessage.Events.class,
                         sent -> assertThat(sent.events()).hasSize(5));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000000, true", "2000, false"})
+    void largeDeleteLoadsPreviousVersionsTogetherAndCountsThem(long bytesMax, boolean delivered) {
+        hub = new WatchHub(history, rounds::add, new WatchLimits(10, 10, 10, 1 << 20, 10, 1, bytesMax), 2);
+        List<WatchMessage> messages = watch(3, true);
+        List<KeyEvent> deletions = IntStream.range(0, 100)
+                .mapToObj(i -> new KeyEvent(KeyValue.tombstone(Bytes.utf8("key" + i), 3), i, null))
+                .toList();
+        List<Bytes> singleLookups = new ArrayList<>();
+
+        hub.publish(3, deletions, new PreviousVersions() {
+            @Override
+            public KeyValue before(Bytes key, long main) {
+                singleLookups.add(key);
+                return version(key);
+            }
+
+            @Override
+            public Map<Bytes, KeyValue> beforeAll(List<Bytes> keys, long main, long limit) {
+                return keys.stream().skip(1).collect(Collectors.toMap(key -> key, this::version));
+            }
+
+            private KeyValue version(Bytes key) {
+                return new KeyValue(key, Bytes.wrap(new byte[1_000]), 2, 2, 1, 0);
+            }
+        });
+
+        assertThat(singleLookups).isEqualTo(delivered ? List.of(Bytes.utf8("key0")) : List.of());
+        assertThat(messages).hasSize(delivered ? 2 : 1);
+        if (delivered) {
+            assertThat(((WatchMessage.Events) messages.get(1)).events())
+                    .hasSize(100)
+                    .allMatch(sent ->
+                            sent.event().prevKv().key().equals(sent.event().kv().key()));
+        }
     }
 
     /** A watch that had to read the revision from the history would be cancelled by the next compaction. */

@@ -13,6 +13,7 @@ import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.mvcc.ResultMemory;
 import io.quorlite.internal.statemachine.KvStateMachine;
 import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.internal.watch.PreviousVersions;
 import io.quorlite.internal.watch.WatchHub;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
@@ -20,6 +21,7 @@ import io.quorlite.replication.CommittedEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +98,7 @@ public final class ApplyBatch implements StoreState.Batch {
     @Override
     public void write(Store store, KvStateMachine machine) {
         long sqlChanges = machine.sqlChanges();
-        EventBatch events = new EventBatch((key, main) -> previous(store, key, main));
+        EventBatch events = new EventBatch(new StoredVersions(store));
         store.begin();
         CommittedEntry entry;
         do {
@@ -118,15 +120,38 @@ public final class ApplyBatch implements StoreState.Batch {
         });
     }
 
-    /** Returns a key's previous version for a watch. A corrupt version is omitted, as a compacted one is. */
-    private @Nullable KeyValue previous(Store store, Bytes key, long main) {
-        try {
-            return store.previous(key, main);
-        } catch (RuntimeException e) {
-            if (!tolerable.test(e)) {
-                throw e;
+    /** The previous versions for watches. A corrupt version is omitted, as a compacted one is. */
+    private final class StoredVersions implements PreviousVersions {
+        private final Store store;
+
+        StoredVersions(Store store) {
+            this.store = store;
+        }
+
+        @Override
+        public @Nullable KeyValue before(Bytes key, long main) {
+            try {
+                return store.previous(key, main);
+            } catch (RuntimeException e) {
+                rethrowUnlessTolerable(e);
+                return null;
             }
-            return null;
+        }
+
+        @Override
+        public Map<Bytes, KeyValue> beforeAll(List<Bytes> keys, long main, long bytesMax) {
+            try {
+                return store.previous(keys, main, bytesMax);
+            } catch (RuntimeException e) {
+                rethrowUnlessTolerable(e);
+                return Map.of(); // single lookups then find the intact versions
+            }
+        }
+
+        private void rethrowUnlessTolerable(RuntimeException error) {
+            if (!tolerable.test(error)) {
+                throw error;
+            }
         }
     }
 

@@ -5,11 +5,15 @@ import io.quorlite.internal.kvstore.index.KeyHistory;
 import io.quorlite.internal.kvstore.index.KeyIndex;
 import io.quorlite.internal.kvstore.index.RowCache;
 import io.quorlite.internal.mvcc.KeySpace;
+import io.quorlite.internal.mvcc.ResultMemory;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +88,37 @@ public final class KeyReads {
         }
         guard.check(revision);
         return kv;
+    }
+
+    /**
+     * Returns the versions of {@code keys} at {@code revision}. Reads the rows in the order of the file, and bypasses
+     * the row cache. Omits the rows that a query's byte limit cuts off, and missing rows.
+     *
+     * @param bytesMax the heap size of the result at which to stop; one query's rows may exceed it
+     */
+    public Map<Bytes, KeyValue> getAll(List<Bytes> keys, long revision, long bytesMax) {
+        if (rows == null) {
+            throw NotInMemoryException.INSTANCE;
+        }
+        List<HistoryRowReader.Location> wanted = keys.stream()
+                .map(key -> new HistoryRowReader.Location(key, index.floor(key, KeyIndex.limitOf(revision))))
+                .filter(at -> at.packed() > 0)
+                .sorted(Comparator.comparingLong(HistoryRowReader.Location::packed))
+                .toList();
+        Map<Bytes, KeyValue> versions = new HashMap<>();
+        @Nullable KeyValue[] fetched = new KeyValue[HistoryRowReader.FETCH_MAX];
+        long bytes = 0;
+        for (int from = 0; from < wanted.size() && bytes <= bytesMax; from += fetched.length) {
+            rows.rows(wanted.subList(from, Math.min(wanted.size(), from + fetched.length)), true, fetched);
+            for (KeyValue kv : fetched) {
+                if (kv != null) {
+                    versions.put(kv.key(), kv);
+                    bytes += ResultMemory.bytesOf(1, kv.valueLength());
+                }
+            }
+        }
+        guard.check(revision);
+        return versions;
     }
 
     /** Loads the versions of {@code keys} at {@code revision} into the row cache, with batched queries. */

@@ -16,6 +16,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -201,5 +202,10 @@ public final class SqliteKeySpace implements KeySpace {
      */
     public @Nullable KeyValue previous(Bytes key, long main) {
         return reads.get(key, main - 1);
+    }
+
+    /** Returns the previous versions of many keys, as {@link KeyReads#getAll} does. */
+    public Map<Bytes, KeyValue> previous(List<Bytes> keys, long main, long bytesMax) {
+        return reads.getAll(keys, main - 1, bytesMax);
     }
 }

@@ -1,7 +1,6 @@
 package io.quorlite.etcd.internal.codec;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -36,8 +35,6 @@ import io.quorlite.mvcc.TxnResult;
 import io.quorlite.server.internal.flow.ResponseChunkPool;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.watch.WatchRequest;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,9 +43,6 @@ import java.util.List;
  * Requests that the store's types cannot represent are rejected with etcd's status. Thread-safe.
  */
 public final class ProtoMapper {
-    /** The protobuf field number of {@code events} in etcd's WatchResponse. */
-    static final int EVENTS_FIELD = 11;
-
     private static final Bytes SMALLEST_KEY = Bytes.wrap(new byte[] {0});
 
     private final NodeIdentity identity;
@@ -355,23 +349,6 @@ public final class ProtoMapper {
             builder.setPrevKv(keyValue(before));
         }
         return builder.build();
-    }
-
-    /**
-     * Encodes the event as one WatchResponse field, including tag and length. All watchers of the event share these
-     * bytes.
-     */
-    static byte[] eventField(KeyEvent event) {
-        Event message = event(event);
-        byte[] field = new byte[CodedOutputStream.computeMessageSize(EVENTS_FIELD, message)];
-        try {
-            CodedOutputStream out = CodedOutputStream.newInstance(field);
-            out.writeMessage(EVENTS_FIELD, message);
-            out.checkNoSpaceLeft();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException("the encoded event does not match its computed size", impossible);
-        }
-        return field;
     }
 
     private static RangeResponse.Builder rangeBody(RangeResult result) {

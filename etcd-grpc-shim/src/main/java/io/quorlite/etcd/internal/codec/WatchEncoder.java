@@ -97,12 +97,12 @@ public final class WatchEncoder {
     }
 
     private List<EncodedReply> events(WatchMessage.Events message, boolean fragmented) {
-        List<byte[]> fields = new ArrayList<>(message.events().size());
+        List<EventField> fields = new ArrayList<>(message.events().size());
         for (WatchEvent event : message.events()) {
-            fields.add(event.encoded(message.prevKv(), ProtoMapper::eventField));
+            fields.add(event.encoded(message.prevKv(), EventField::of));
         }
         byte[] head = new Head(message.revision(), message.watchId()).bytes();
-        EncodedReply whole = EncodedReply.of(head, fields);
+        EncodedReply whole = reply(head, fields);
         if (fields.size() < 2 || whole.sizeBytes() < Math.min(fragmentBytesMax, RESPONSE_BYTES)) {
             return List.of(whole);
         }
@@ -114,26 +114,39 @@ public final class WatchEncoder {
      * gRPC buffers little for a slow client.
      */
     private List<EncodedReply> split(
-            WatchMessage.Events message, byte[] head, List<byte[]> fields, boolean fragmented) {
+            WatchMessage.Events message, byte[] head, List<EventField> fields, boolean fragmented) {
         List<WatchEvent> events = message.events();
         List<EncodedReply> responses = new ArrayList<>();
         int from = 0;
         long size = head.length;
         for (int i = 0; i < fields.size(); i++) {
-            size += fields.get(i).length;
+            size += fields.get(i).length();
             boolean last = i == fields.size() - 1;
             if (last || (size >= RESPONSE_BYTES && revision(events.get(i)) != revision(events.get(i + 1)))) {
-                List<byte[]> part = List.copyOf(fields.subList(from, i + 1));
+                List<EventField> part = fields.subList(from, i + 1);
                 if (fragmented && size >= fragmentBytesMax && part.size() > 1) {
                     responses.addAll(fragments(message, head, part));
                 } else {
-                    responses.add(EncodedReply.of(head, part));
+                    responses.add(reply(head, part));
                 }
                 from = i + 1;
                 size = head.length;
             }
         }
         return responses;
+    }
+
+    private static EncodedReply reply(byte[] head, List<EventField> fields) {
+        if (fields.size() == 1) {
+            return EncodedReply.of(head, fields.get(0).parts());
+        }
+        List<byte[]> parts = new ArrayList<>(fields.size());
+        for (EventField field : fields) {
+            for (int i = 0; i < field.parts().size(); i++) {
+                parts.add(field.parts().get(i));
+            }
+        }
+        return EncodedReply.of(head, parts);
     }
 
     private static long revision(WatchEvent event) {
@@ -144,18 +157,18 @@ public final class WatchEncoder {
      * Splits a watch response into fragments of at most {@code fragmentBytesMax} bytes, each with at least one event.
      * All but the last have etcd's {@code fragment} flag set.
      */
-    private List<EncodedReply> fragments(WatchMessage.Events message, byte[] lastHead, List<byte[]> fields) {
+    private List<EncodedReply> fragments(WatchMessage.Events message, byte[] lastHead, List<EventField> fields) {
         byte[] head = new Head(message.revision(), message.watchId()).fragment().bytes();
         List<EncodedReply> frames = new ArrayList<>();
         int from = 0;
         while (from < fields.size()) {
             int to = from + 1;
-            long size = (long) head.length + fields.get(from).length;
-            while (to < fields.size() && size + fields.get(to).length < fragmentBytesMax) {
-                size += fields.get(to).length;
+            long size = (long) head.length + fields.get(from).length();
+            while (to < fields.size() && size + fields.get(to).length() < fragmentBytesMax) {
+                size += fields.get(to).length();
                 to++;
             }
-            frames.add(EncodedReply.of(to == fields.size() ? lastHead : head, List.copyOf(fields.subList(from, to))));
+            frames.add(reply(to == fields.size() ? lastHead : head, fields.subList(from, to)));
             from = to;
         }
         return frames;

@@ -17,6 +17,8 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WatchEncoderTest {
     private static final int FRAGMENT_BYTES_MAX = 4_000;
@@ -70,6 +72,22 @@ class WatchEncoderTest {
         EncodedReply other = only(encoder.encode(new WatchMessage.Events(3, 9, false, events), false));
 
         assertThat(one.parts().get(0)).isSameAs(other.parts().get(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1024, 0", "16384, 7", "300000, -1"})
+    void sharesLargeDeletedValueWithTheEvent(int length, long lease) throws IOException {
+        Bytes value = Bytes.utf8("v".repeat(length));
+        Bytes key = Bytes.utf8("gone");
+        WatchEvent deletion =
+                new WatchEvent(new KeyEvent(KeyValue.tombstone(key, 9), 1, new KeyValue(key, value, 1, 2, 3, lease)));
+
+        for (List<WatchEvent> events : List.of(List.of(deletion), List.of(deletion, deletion))) {
+            EncodedReply reply = only(encoder.encode(new WatchMessage.Events(2, 9, true, events), false));
+            assertThat(reply.parts().get(1)).isSameAs(value.unsafeArray());
+            assertThat(bytes(reply))
+                    .isEqualTo(withEvents(events, true, 9).build().toByteArray());
+        }
     }
 
     @Test
