@@ -238,6 +238,11 @@ public class HibernateTest extends FrameworkTest {
     1 where function('date', began) < current_date
     1 where function('strftime', '%Y-%m', began) = '2020-01'
     1 where began < function('datetime', 'now', '-30 days')""");
+                assertIds(session, "2 where began > function('datetime', current_timestamp, '-30 minutes')");
+                assertThat(session.createQuery("select id from Visit where date(began) = :day", Integer.class)
+                                .setParameter("day", LocalDate.of(2020, 1, 31))
+                                .getResultList())
+                        .containsExactly(1);
             });
         }
     }

@@ -40,26 +40,29 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HibernateUpgradeTest {
     /** Statements that are separated by semicolons. A "!" marks native SQL. Each line is rolled back. */
     private static final String QUERIES = """
-        !select id, typeof(created), typeof(seen), typeof(began), typeof(ended), typeof(due) from Job
-        !delete from Job where created < datetime('now', '-1 day')
-        !select id from Job where began > datetime('now', '-1 day') and seen > datetime('now', '-1 day')
-        !select id from Job order by began desc
-        delete from Job where began < function('datetime', 'now', '-1 day')
-        select id from Job where function('datetime', began, '+2 hours') > current_timestamp
-        select id from Job where began > function('datetime', current_timestamp, '-2 hours')
-        select length(function('strftime', '%Y-%m', created)) from Job
-        select id from Job where timestampdiff(second, began, coalesce(ended, current_timestamp)) between 3000 and 4000
-        select id from Job where extract(epoch from current_timestamp) - extract(epoch from began) between 3000 and 4000
-        select j.id from Job j order by (select max(k.began) from Job k where k.id = j.id) desc
-        select x.i from (select id i, began b from Job) x order by x.b desc
-        with x as (select id i, began b from Job) select x.i from x x order by x.b desc
-        select id from Job order by latest desc, id desc
-        select id from Job where began = (select max(began) filter (where id > 0) from Job)
-        update Job set ended = began; select id from Job order by ended desc; select id from Job where ended = began
-        update Job set note = 'due ' || current_date; select length(note) from Job
-        update Job set ended = case when id = 1 then began else current_timestamp end; !select typeof(ended) from Job
-        insert into Job(id, created, seen, began) select id + 9, created, instant, current_timestamp from Job; !select distinct typeof(began) from Job
-        update Job set due = current_date; !select distinct length(due) from Job""";
+    !select id, typeof(created), typeof(seen), typeof(began), typeof(due) from Job
+    !delete from Job where created < datetime('now', '-1 day')
+    !select id from Job where began > datetime('now', '-1 day') and seen > datetime('now', '-1 day')
+    !select id from Job order by began desc
+    delete from Job where began < function('datetime', 'now', '-1 day')
+    select id from Job where function('datetime', began, '+2 hours') > current_timestamp
+    select id from Job where began > function('datetime', current_timestamp, '-2 hours')
+    select length(function('strftime', '%Y-%m', created)) from Job
+    select id from Job where timestampdiff(second, began, coalesce(ended, current_timestamp)) between 3000 and 4000
+    select id from Job where extract(epoch from current_timestamp) - extract(epoch from began) between 3000 and 4000
+    select extract(epoch from created) - extract(epoch from seen) from Job
+    update Job set due = current_date; select id from Job where due in (current_date - 1 day, current_date, current_date + 1 day)
+    select j.id from Job j order by (select max(k.began) from Job k where k.id = j.id) desc
+    select x.i from (select id i, began b from Job) x order by x.b desc
+    with x as (select id i, began b from Job) select x.i from x x order by x.b desc
+    select id from Job order by latest desc, id desc
+    select id from Job where began = (select max(began) filter (where id > 0) from Job)
+    update Job set ended = began; select id from Job order by ended desc; select id from Job where ended = began
+    update Job set note = 'due ' || current_date; select length(note) from Job
+    update Job set began = case when id = 1 then began else current_timestamp end; !select typeof(began) from Job
+    insert into Job(id, created, seen, began) select id + 9, created, instant, current_timestamp from Job; !select distinct typeof(began) from Job
+    insert into Job(id, created, seen, ended) select id + 9, created, seen, began from Job where id < 3 and began < current_timestamp
+    update Job set due = current_date; !select distinct length(due) from Job""";
 
     /** The community's dialect under a name that Quorlite does not replace. */
     public static final class Community extends SQLiteDialect {
@@ -194,26 +197,25 @@ class HibernateUpgradeTest {
     }
 
     @Test
-    void convertsTextThatIsCopiedIntoColumnOfNumbers() {
+    void textFromScriptLeavesOtherColumnsInDriversFormAndSurvivesCopy() {
         TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
-        DataSource database = database("copy.db", "integer");
+        DataSource database = database("script.db", "integer");
         try (SessionFactory earlier = factory(database, true)) {
-            earlier.inTransaction(session -> run(
-                    session,
-                    "!insert into Job(id, created, seen, began, ended) values (1, 0, 0, '1970-01-01 00:00:01', 5)"));
+            earlier.inTransaction(session ->
+                    run(session, "!insert into Job(id, created, seen, began) values (1, 0, 0, '2020-01-31 21:30:00')"));
         }
 
         try (SessionFactory factory = factory(database, false)) {
-            for (String value : List.of(
-                    "began",
-                    "coalesce(began, current_timestamp)",
-                    "case when began is null then ended else began end",
-                    "(select max(j.began) from Job j)",
-                    "began + 0 hour")) {
-                factory.inTransaction(session -> assertThat(
-                                run(session, "update Job set ended = " + value + "; !select ended || '' from Job"))
-                        .endsWith("[1000]"));
-            }
+            factory.inTransaction(session -> {
+                persist(session, 2);
+                run(session, "update Job set ended = current_timestamp where id = 2");
+                run(session, "update Job set ended = coalesce(ended, began)");
+
+                assertThat(run(session, "!select typeof(created), typeof(ended) from Job"))
+                        .endsWith("[[integer, text], [integer, integer]]");
+                assertThat(run(session, "select ended from Job where id = 1")).endsWith("[2020-01-31T21:30]");
+                assertThat(run(session, "select id from Job order by ended")).endsWith("[1, 2]");
+            });
         }
     }
 }

@@ -20,12 +20,19 @@ import org.hibernate.mapping.Table;
  * The forms in which the mapped date columns hold their values, as sampled at Hibernate's start. Thread-safe.
  *
  * <p>A <i>mixed</i> column may hold text that the driver did not write. Release 0.5, column defaults and SQL scripts
- * write such text. Native SQL may rely on that form, so the column keeps getting the current time as text.
+ * write such text, and an update may copy it. Native SQL may rely on the text that the start has found, so those
+ * columns keep getting the current time as text.
  */
 final class DateColumns {
+    /** The prefix of the temporary table through which Hibernate inserts into an entity with several tables. */
+    private static final String TEMPORARY = "hte_";
+
     private final DateStorage storage;
+    private final Set<String> withText = ConcurrentHashMap.newKeySet();
     private final Set<String> mixed = ConcurrentHashMap.newKeySet();
-    private final Set<String> empty = ConcurrentHashMap.newKeySet();
+
+    /** The columns that had values at the start, or that have caused a warning since. */
+    private final Set<String> known = ConcurrentHashMap.newKeySet();
 
     DateColumns(DateStorage storage) {
         this.storage = storage;
@@ -40,13 +47,28 @@ final class DateColumns {
         return mixed;
     }
 
-    /** Warns once if a column gets the current time as a number, although the application may expect text there. */
-    void noteCurrentTime(String name) {
-        if (storage.isNumeric() && empty.remove(name)) {
+    void addMixed(String name) {
+        mixed.add(name);
+    }
+
+    boolean hasText() {
+        return !withText.isEmpty();
+    }
+
+    /**
+     * Decides in which form a column gets the current time. Warns once if an empty column gets a number, because the
+     * application may expect text there.
+     */
+    boolean takesCurrentTimeAsText(String name) {
+        if (name.startsWith(TEMPORARY)) {
+            return withText.stream().anyMatch(column -> column.endsWith(name.substring(name.indexOf('.'))));
+        }
+        if (storage.isNumeric() && known.add(name)) {
             MappingCheck.warn("column " + name + " gets the current time as a number (date_class=" + storage.dateClass()
                     + "), but release 0.5 wrote text; if native SQL compares the column with text such as"
                     + " datetime('now'), use date_class=iso as docs/guides/spring.md describes");
         }
+        return withText.contains(name);
     }
 
     /** Samples the columns for values of another {@code date_class}. SQLite sorts every number before every text. */
@@ -60,9 +82,6 @@ final class DateColumns {
                 }
             }
         }
-        if (!mixed.isEmpty()) {
-            mixed.addAll(empty); // the application would have written text into these columns too
-        }
     }
 
     private void sample(Connection connection, String table, String column) throws SQLException {
@@ -71,23 +90,21 @@ final class DateColumns {
                 : DateExpressions.recognizesUtcText(storage)
                         ? "v < '' OR v IN (datetime(v), date(v), time(v))"
                         : "v < ''";
-        long values = 0;
         for (String order : List.of("", "ORDER BY rowid DESC")) {
             try (PreparedStatement query =
                     connection.prepareStatement("SELECT count(v), max(%s) FROM (SELECT `%s` v FROM `%s` %s LIMIT 5000)"
                             .formatted(mismatch, column, table, order))) {
                 ResultSet found = query.executeQuery();
-                if (found.next() && found.getBoolean(2)) {
-                    foundMismatch(table, column);
-                    return;
+                if (found.next() && found.getLong(1) > 0) {
+                    known.add(name(table, column));
+                    if (found.getBoolean(2)) {
+                        foundMismatch(table, column);
+                        return;
+                    }
                 }
-                values += found.getLong(1);
             } catch (SQLSyntaxErrorException missing) {
                 break; // the table has no rowid, or the table or column is created later
             }
-        }
-        if (values == 0) {
-            empty.add(name(table, column));
         }
     }
 
@@ -98,8 +115,11 @@ final class DateColumns {
         if (storage.dateClass() == DateStorage.DateClass.ISO) {
             throw new HibernateException(message);
         }
-        MappingCheck.warn(message); // earlier releases started with such data
+        if (!withText.contains(name(table, column))) {
+            MappingCheck.warn(message); // earlier releases started with such data
+        }
         if (DateExpressions.recognizesUtcText(storage)) {
+            withText.add(name(table, column));
             mixed.add(name(table, column));
         }
     }

@@ -29,8 +29,15 @@ import org.jspecify.annotations.Nullable;
  * @param operands returns the SQL that stands for an expression which this class does not translate
  * @param utcText whether a timestamp in the form of SQLite's {@code current_timestamp} is in UTC. The driver reads such
  *     text as a local time
+ * @param nativeUtc whether SQLite's own date functions get the current time in UTC, and an epoch counts in UTC, because
+ *     columns hold such text
  */
-record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNode, String> operands, boolean utcText) {
+record DateExpressions(
+        DateStorage storage,
+        ZoneId localZone,
+        Function<SqlAstNode, String> operands,
+        boolean utcText,
+        boolean nativeUtc) {
     private static final Pattern NOW =
             Pattern.compile("(current_|local_?|offset_)(date|time|timestamp|datetime)|(current_)?instant");
 
@@ -68,7 +75,7 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
 
     /** Returns the translation for text that a column default or release 0.5 wrote as the current time. */
     DateExpressions withUtcText() {
-        return new DateExpressions(storage, localZone, operands, recognizesUtcText(storage));
+        return new DateExpressions(storage, localZone, operands, recognizesUtcText(storage), nativeUtc);
     }
 
     /**
@@ -143,23 +150,38 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
         return Kind.of(node) == null && nameOf(node).matches("date|time|datetime|strftime");
     }
 
-    /** Returns an expression for a use that needs text, such as an argument of SQLite's own date functions. */
-    String text(SqlAstNode node) {
-        Kind kind = Kind.of(node);
+    /** Returns the sides of a comparison with one of SQLite's own date functions, with dates as text. */
+    Stream<String> besideNativeText(List<Expression> sides) {
+        // Hibernate does not know the type of those functions, and therefore neither that of a parameter beside them.
+        Kind untyped = sides.stream().anyMatch(side -> nameOf(side).equals("date"))
+                ? Kind.DATE
+                : sides.stream().anyMatch(side -> nameOf(side).equals("datetime")) ? Kind.TIMESTAMP : null;
+        return sides.stream()
+                .map(side -> text(
+                        side,
+                        Kind.of(side) == null && side instanceof SqmParameterInterpretation ? untyped : Kind.of(side)));
+    }
+
+    /** Returns a date in a form that SQLite's own date functions read, and any other expression unchanged. */
+    private String text(SqlAstNode node, @Nullable Kind kind) {
         String value = operands.apply(node);
         if (kind == null || kind == Kind.UTC_TIME || !recognizesUtcText(storage)) {
             return value;
         }
-        return derivesFromNow(node)
-                ? asUtcText(kind, node)
-                : "iif(" + isForeignText(value) + "," + value + "," + iso(kind, local(node)) + ")";
+        if (derivesFromNow(node)) {
+            return nativeUtc ? asUtcText(kind, node) : iso(kind, local(node));
+        }
+        return "iif(%s,%2$s,coalesce(%3$s,%2$s))"
+                .formatted(isForeignText(value), value, iso(kind, millis(node, zone(kind))));
     }
 
     /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
     private String nativeCall(FunctionExpression call) {
         boolean isMillis = storage.dateClass() == DateStorage.DateClass.INTEGER && !storage.seconds();
         return call.getArguments().stream()
-                .map(argument -> isMillis || derivesFromNow(argument) ? text(argument) : operands.apply(argument))
+                .map(argument -> isMillis || (nativeUtc && derivesFromNow(argument))
+                        ? text(argument, Kind.of(argument))
+                        : operands.apply(argument))
                 .collect(Collectors.joining(",", call.getFunctionName() + "(", ")"));
     }
 
@@ -209,9 +231,12 @@ record DateExpressions(DateStorage storage, ZoneId localZone, Function<SqlAstNod
             return as(kind, call);
         }
         return switch (name) {
-            case "extract" ->
-                DateSql.extract(
-                        unitOf(call), (unitOf(call).equals("EPOCH") ? withUtcText() : this).local(argument(call, 1)));
+            case "extract" -> {
+                SqlAstNode source = argument(call, 1);
+                boolean isUtc = nativeUtc && unitOf(call).equals("EPOCH") && isTimestamp(Kind.of(source));
+                yield DateSql.extract(
+                        unitOf(call), isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : local(source));
+            }
             case "format", "strftime", "date", "time", "datetime", "julianday", "unixepoch" -> {
                 FunctionExpression function = (FunctionExpression) call;
                 if (function.getArguments().size() == 2 && argument(call, 1) instanceof Format pattern) {

@@ -54,6 +54,8 @@ public final class MappingCheck implements Integrator {
                 .sample(connection, model.collectTableMappings());
         boolean dropsTables = schemaActionIs(factory, "hibernate.hbm2ddl.auto", "create|create-drop|truncate")
                 || schemaActionIs(factory, JPA_ACTION, "drop-and-create|create-drop|truncate");
+        boolean loadsScript = Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION)
+                .anyMatch(key -> schemaActionIs(factory, key, "create|create-only|populate"));
         boolean updates =
                 Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION).anyMatch(key -> schemaActionIs(factory, key, "update"));
         if (isQuorlite && !dropsTables) {
@@ -64,7 +66,7 @@ public final class MappingCheck implements Integrator {
             public void sessionFactoryCreated(SessionFactory created) {
                 if (!isQuorlite) {
                     run(MappingCheck::rejectQuorlite, services, false);
-                } else if (dropsTables) {
+                } else if (dropsTables || loadsScript) {
                     run(dates, services, true);
                 } else if (updates) {
                     run(connection -> checkConstraints(connection, model), services, true);

@@ -39,13 +39,21 @@ final class MixedDates {
         }
     }
 
+    void enter(NamedTableReference table) {
+        tablesByAlias.put(table.getIdentificationVariable(), table.getTableExpression());
+    }
+
+    static boolean isCase(SqlAstNode node) {
+        return node instanceof CaseSearchedExpression || node instanceof CaseSimpleExpression;
+    }
+
     private void enter(TableGroup group) {
         if (!group.isInitialized()) {
             return;
         }
         TableReference reference = group.getPrimaryTableReference();
         if (reference instanceof NamedTableReference table && !(group instanceof CteTableGroup)) {
-            tablesByAlias.put(table.getIdentificationVariable(), table.getTableExpression());
+            enter(table);
         } else if (reference != null) {
             derivedAliases.add(reference.getIdentificationVariable());
         }
@@ -79,7 +87,7 @@ final class MixedDates {
         }
         ColumnReference column = expression.getColumnReference();
         if (column == null) {
-            return node instanceof CaseSearchedExpression || node instanceof CaseSimpleExpression;
+            return isCase(node);
         }
         if (column.isColumnExpressionFormula() || derivedAliases.contains(column.getQualifier())) {
             return true;

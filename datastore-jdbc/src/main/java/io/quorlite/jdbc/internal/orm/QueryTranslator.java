@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TimeZone;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,7 +90,11 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 storage,
                 zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(),
                 this::operand,
-                false);
+                false,
+                columns.hasText());
+        if (statement instanceof MutationStatement mutation) {
+            mixed.enter(mutation.getTargetTable());
+        }
     }
 
     private String operand(SqlAstNode node) {
@@ -120,60 +125,43 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
      * Makes a date function, such as {@code current_timestamp}, yield the form of the column or expression that
      * receives its value.
      */
-    private void assign(SqlAstNode target, @Nullable SqlAstNode assigned) {
+    private void assign(SqlAstNode target, @Nullable SqlAstNode value) {
         Kind kind = neededKind(target);
-        if (kind != null && assigned != null) {
-            SqlAstNode value =
-                    assigned instanceof Expression path && isColumn(path) ? path.getColumnReference() : assigned;
-            neededKinds.put(value, kind);
-            if (target instanceof ColumnReference column && statement instanceof MutationStatement mutation) {
-                String table = mutation.getTargetTable().getTableExpression();
-                targets.put(value, DateColumns.name(table, column.getColumnExpression()));
-            } else if (targets.containsKey(target)) {
-                targets.put(value, targets.get(target));
+        if (kind == null || value == null) {
+            return;
+        }
+        neededKinds.put(value, kind);
+        String column = target instanceof ColumnReference reference && statement instanceof MutationStatement mutation
+                ? DateColumns.name(mutation.getTargetTable().getTableExpression(), reference.getColumnExpression())
+                : targets.get(target);
+        if (column != null) {
+            targets.put(value, column);
+            if (!MixedDates.isCase(value) && mixed.includes(value)) {
+                columns.addMixed(column);
             }
         }
     }
 
-    /** Returns an assigned value in the form of its column, or null if the usual translation yields that form. */
-    private @Nullable String assignedValue(Expression value, String column) {
-        Kind kind = Objects.requireNonNull(neededKinds.get(value));
-        boolean keepsText = columns.mixed().contains(column) && kind != Kind.UTC_TIME;
+    /** Returns an assigned value that must be stored as text, or null if the value takes the driver's form. */
+    private @Nullable String assignedText(SelfRenderingExpression value) {
+        String column = targets.get(value);
+        Kind kind = neededKinds.get(value);
+        if (column == null || kind == null || kind == Kind.UTC_TIME) {
+            return null;
+        }
         if (DateExpressions.derivesFromNow(value)) {
-            if (keepsText) {
-                return dates.asUtcText(kind, value);
-            }
-            columns.noteCurrentTime(column);
-            return null;
+            return columns.takesCurrentTimeAsText(column) ? dates.asUtcText(kind, value) : null;
         }
-        if (!mixed.includes(value)) {
-            return null;
-        }
-        if (!keepsText) {
-            return dates.withUtcText().as(kind, value);
-        }
-        // The zone of the text is unknown, so the result of arithmetic stays text.
+        // The zone of stored text is unknown, so the result of arithmetic stays text, as a copy does.
         return value instanceof FunctionExpression call
                         && call.getFunctionName().equals("timestampadd")
+                        && mixed.includes(call)
                 ? "iif(%s,%s,%s)"
                         .formatted(
                                 dates.isForeignText(operand(call.getArguments().get(2))),
                                 dates.asForeignText(kind, value),
                                 dates.as(kind, value))
                 : null;
-    }
-
-    /** Appends a converted value, and returns true, if the node is a sort key or an assigned value that needs it. */
-    private boolean appendConverted(Expression node) {
-        String column = targets.get(node);
-        String sql = column == null ? null : assignedValue(node, column);
-        if (column == null || sql == null) {
-            return appendSortKey(node, node);
-        }
-        targets.remove(node); // the conversion contains the node itself
-        append(sql);
-        targets.put(node, column);
-        return true;
     }
 
     /** Prepares a value that a conditional expression may return. */
@@ -183,7 +171,15 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     }
 
     private void markNumber(@Nullable SqlAstNode node) {
-        numbers.add(node instanceof SqmParameterInterpretation parameter ? parameter.getResolvedExpression() : node);
+        markNumber(node, node);
+    }
+
+    /** Makes a parameter a number if the expression {@code typed} is a decimal. */
+    private void markNumber(@Nullable SqlAstNode node, @Nullable SqlAstNode typed) {
+        if (typed != null && SqlTypes.isNumericOrDecimal(DateExpressions.typeOf(typed))) {
+            numbers.add(
+                    node instanceof SqmParameterInterpretation parameter ? parameter.getResolvedExpression() : node);
+        }
     }
 
     @Override
@@ -223,14 +219,14 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitColumnReference(ColumnReference column) {
-        if (!appendConverted(column)) {
+        if (!appendSortKey(column, column)) {
             super.visitColumnReference(column);
         }
     }
 
     @Override
     public void visitSelectStatement(SelectStatement query) {
-        if (!appendConverted(query)) {
+        if (!appendSortKey(query, query)) {
             super.visitSelectStatement(query);
         }
     }
@@ -244,11 +240,14 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitSelfRenderingExpression(SelfRenderingExpression expression) {
-        if (appendConverted(expression)) {
+        if (appendSortKey(expression, expression)) {
             return;
         }
         Kind kind = Kind.of(expression);
-        String sql = dates.translate(expression, neededKind(expression));
+        String sql = assignedText(expression);
+        if (sql == null) {
+            sql = dates.translate(expression, neededKind(expression));
+        }
         if (expression instanceof FunctionExpression call) {
             List<? extends SqlAstNode> arguments = call.getArguments();
             if (MixedDates.CHOICES.contains(call.getFunctionName())) {
@@ -277,21 +276,21 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     }
 
     @Override
-    protected void visitCaseSearchedExpression(CaseSearchedExpression expression, boolean inSelect) {
-        if (!appendConverted(expression)) {
+    protected void visitAnsiCaseSearchedExpression(CaseSearchedExpression expression, Consumer<Expression> results) {
+        if (!appendSortKey(expression, expression)) {
             expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
             yields(expression, expression.getOtherwise());
-            super.visitCaseSearchedExpression(expression, inSelect);
+            super.visitAnsiCaseSearchedExpression(expression, results);
         }
     }
 
     @Override
-    protected void visitCaseSimpleExpression(CaseSimpleExpression expression, boolean inSelect) {
-        if (!appendConverted(expression)) {
-            expression.getWhenFragments().forEach(when -> markNumber(when.getCheckValue()));
+    protected void visitAnsiCaseSimpleExpression(CaseSimpleExpression expression, Consumer<Expression> results) {
+        if (!appendSortKey(expression, expression)) {
+            expression.getWhenFragments().forEach(when -> markNumber(when.getCheckValue(), expression.getFixture()));
             expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
             yields(expression, expression.getOtherwise());
-            super.visitCaseSimpleExpression(expression, inSelect);
+            super.visitAnsiCaseSimpleExpression(expression, results);
         }
     }
 
@@ -299,7 +298,6 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     protected void visitSetAssignment(Assignment assignment) {
         assign(assignment.getAssignable().getColumnReferences().get(0), assignment.getAssignedValue());
         super.visitSetAssignment(assignment);
-        targets.clear(); // other clauses may share a column's node
     }
 
     @Override
@@ -325,15 +323,13 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     @Override
     public void visitColumnWriteFragment(ColumnWriteFragment value) {
         Kind kind = Kind.of(value);
-        if (kind != null && getDialect().currentTimestamp().equals(value.getFragment())) {
-            String column = columnOf(value);
-            if (!columns.mixed().contains(column)) {
-                columns.noteCurrentTime(column);
-                append(dates.now(kind));
-                return;
-            }
+        if (kind != null
+                && getDialect().currentTimestamp().equals(value.getFragment())
+                && !columns.takesCurrentTimeAsText(columnOf(value))) {
+            append(dates.now(kind));
+        } else {
+            super.visitColumnWriteFragment(value);
         }
-        super.visitColumnWriteFragment(value);
     }
 
     /** Returns the name of the column that an entity's insert or update sets to a value. */
@@ -413,6 +409,15 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitInListPredicate(InListPredicate list) {
+        if (mixed.includes(list.getTestExpression())
+                && list.getListExpressions().stream().anyMatch(DateExpressions::derivesFromNow)) {
+            DateExpressions utc = dates.withUtcText();
+            append(utc.as(Kind.INSTANT, list.getTestExpression())
+                    + list.getListExpressions().stream()
+                            .map(item -> utc.as(Kind.INSTANT, item))
+                            .collect(Collectors.joining(",", list.isNegated() ? " not in (" : " in (", ")")));
+            return;
+        }
         ColumnReference column = list.getTestExpression().getColumnReference();
         if (column == null || column.isColumnExpressionFormula()) {
             list.getListExpressions().forEach(this::markNumber);
@@ -424,8 +429,8 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private boolean compareDates(List<Expression> sides, String format) {
         sides.stream().filter(SqmParameterInterpretation.class::isInstance).forEach(this::markNumber);
         List<Kind> kinds = sides.stream().map(Kind::of).filter(Objects::nonNull).toList();
-        if (!kinds.isEmpty() && sides.stream().anyMatch(DateExpressions::isNativeText)) {
-            append(format.formatted(sides.stream().map(dates::text).toArray()));
+        if (sides.stream().anyMatch(DateExpressions::isNativeText)) {
+            append(format.formatted(dates.besideNativeText(sides).toArray()));
             return true;
         }
         if (kinds.size() < sides.size()) {
@@ -477,7 +482,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     /** Converts a decimal, which the driver binds as text. SQLite converts it only beside a stored column. */
     @Override
     public void visitParameter(JdbcParameter parameter) {
-        boolean isText = numbers.contains(parameter) && SqlTypes.isNumericOrDecimal(DateExpressions.typeOf(parameter));
+        boolean isText = numbers.contains(parameter);
         appendSql(isText ? "(0+" : "");
         super.visitParameter(parameter);
         appendSql(isText ? ")" : "");
