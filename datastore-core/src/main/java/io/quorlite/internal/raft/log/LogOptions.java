@@ -5,7 +5,7 @@ package io.quorlite.internal.raft.log;
  *
  * @param segmentBytes a new segment starts when the next record would exceed this size; a single larger record makes a
  *     larger file
- * @param preallocateBytes how far the active segment is filled with zeros beyond its last record
+ * @param preallocateBytes how far the active segment is filled with zeros beyond its last record, after small appends
  * @param cacheEntriesMax the maximum number of newest entries cached in memory
  * @param cacheBytesMax the maximum total size of the cached entries' data; the newest entry is cached regardless of its
  *     size

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 
 /**
  * One file of the Raft log: a {@link SegmentHeader}, contiguous records, at most one marker that says the records are
- * synced, and then preallocated zeros.
+ * synced, and then any preallocated zeros.
  *
  * <p>The log's lock guards the offsets of the records and the offset at which they end. Only one thread appends at a
  * time. A second thread preallocates zeros. The offset {@link #allocated} separates the two: the appending thread
@@ -26,8 +26,8 @@ final class Segment implements Closeable {
     private static final int NAME_DIGITS = 20;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
     /**
-     * The bytes preallocated synchronously for a new file. The rest is preallocated in the background after the first
-     * append.
+     * The bytes preallocated synchronously for a new file, or by a small append that finds no zeros. The rest is
+     * preallocated in the background after that append.
      */
     private static final int FIRST_ALLOCATION_BYTES = 256 << 10;
     /**
@@ -166,7 +166,7 @@ final class Segment implements Closeable {
     long append(RecordWriter writer, List<LogEntry> entries, long bytes) throws IOException {
         allocate(
                 Math.addExact(Math.toIntExact(end + bytes), RecordHeader.BYTES),
-                bytes < LARGE_APPEND_BYTES ? options.preallocateBytes() : 0);
+                bytes < LARGE_APPEND_BYTES ? Math.min(options.preallocateBytes(), FIRST_ALLOCATION_BYTES) : 0);
         writtenEnd = Math.max(writtenEnd, end + bytes);
         writer.write(file, end, header.salt(), entries);
         long writtenNanos = System.nanoTime();

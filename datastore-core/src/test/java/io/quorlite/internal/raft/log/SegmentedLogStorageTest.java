@@ -371,13 +371,17 @@ class SegmentedLogStorageTest {
 
     @Test
     void largeAppendsWriteNoZerosAhead(@TempDir Path directory) throws IOException {
+        List<Runnable> background = new ArrayList<>();
         SegmentedLogStorage log = SegmentedLogStorage.open(
-                Disk.local(), directory, LogOptions.DEFAULT, Runnable::run, () -> 7, failures::add);
+                Disk.local(), directory, LogOptions.DEFAULT, background::add, () -> 7, failures::add);
         log.appendEntry(data(1, 1, 1 << 20));
         log.appendEntry(data(2, 1, 1 << 20));
         assertThat(segmentBytes(directory)).isLessThan((2 << 20) + 1024);
+        assertThat(background).isEmpty();
 
         log.appendEntry(data(3, 1, 100));
+        assertThat(segmentBytes(directory)).isLessThan(3 << 20);
+        background.forEach(Runnable::run);
         assertThat(segmentBytes(directory)).isGreaterThan(4 << 20);
         log.appendEntry(data(4, 1, 8 << 20));
         log.shutdown();
