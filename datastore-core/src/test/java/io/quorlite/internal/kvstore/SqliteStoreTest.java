@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SqliteStoreTest {
     @TempDir
@@ -238,21 +240,24 @@ class SqliteStoreTest {
         assertThat(store.previous(Bytes.utf8("b"), 3)).isNull();
     }
 
-    @Test
-    void loadsManyPreviousVersionsInFileOrderUpToLimit() {
-        List<Bytes> keys =
-                IntStream.range(0, 100).mapToObj(i -> Bytes.utf8("k" + i)).toList();
-        for (int i = 99; i >= 0; i--) {
-            fixture.txn("k" + i + "=" + i);
+    @ParameterizedTest
+    @CsvSource({"1, 32", "100000, 11"})
+    void loadsManyPreviousVersionsInFileOrderUpToLimit(int valueBytes, int rowsPerQuery) {
+        try (StoreFixture uncached = StoreFixture.withoutRowCache(directory.resolve("uncached.db"))) {
+            List<Bytes> keys =
+                    IntStream.range(0, 50).mapToObj(i -> Bytes.utf8("k" + i)).toList();
+            for (int i = 49; i >= 0; i--) {
+                uncached.txn("k" + i + "=" + "v".repeat(valueBytes));
+            }
+            uncached.txn("-k7");
+            long main = uncached.txn("k0=new", "-k1", "k7=back");
+
+            Map<Bytes, KeyValue> all = uncached.store.previous(keys, main, Long.MAX_VALUE);
+
+            assertThat(all).hasSize(49).doesNotContainKey(keys.get(7));
+            assertThat(keys).allSatisfy(key -> assertThat(all.get(key)).isEqualTo(uncached.store.previous(key, main)));
+            assertThat(uncached.store.previous(keys, main, 1)).containsOnlyKeys(keys.subList(50 - rowsPerQuery, 50));
         }
-        fixture.txn("-k7");
-        long main = fixture.txn("k0=new", "-k1", "k7=back");
-
-        Map<Bytes, KeyValue> all = store.previous(keys, main, Long.MAX_VALUE);
-
-        assertThat(all).hasSize(99).doesNotContainKey(keys.get(7));
-        assertThat(keys).allSatisfy(key -> assertThat(all.get(key)).isEqualTo(store.previous(key, main)));
-        assertThat(store.previous(keys, main, 1)).containsOnlyKeys(keys.subList(68, 100));
     }
 
     @Test

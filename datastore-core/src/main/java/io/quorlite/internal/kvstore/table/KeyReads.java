@@ -91,8 +91,8 @@ public final class KeyReads {
     }
 
     /**
-     * Returns the versions of {@code keys} at {@code revision}. Reads the rows in the order of the file, and bypasses
-     * the row cache. Omits the rows that a query's byte limit cuts off, and missing rows.
+     * Returns the versions of {@code keys} at {@code revision}, which it reads in the order of the file. Omits the rows
+     * that are in the row cache or missing, and adds none to the cache.
      *
      * @param bytesMax the heap size of the result at which to stop; one query's rows may exceed it
      */
@@ -100,22 +100,30 @@ public final class KeyReads {
         if (rows == null) {
             throw NotInMemoryException.INSTANCE;
         }
-        List<HistoryRowReader.Location> wanted = keys.stream()
-                .map(key -> new HistoryRowReader.Location(key, index.floor(key, KeyIndex.limitOf(revision))))
-                .filter(at -> at.packed() > 0)
-                .sorted(Comparator.comparingLong(HistoryRowReader.Location::packed))
-                .toList();
+        List<HistoryRowReader.Location> wanted = new ArrayList<>();
+        for (Bytes key : keys) {
+            KeyHistory history = index.history(key);
+            long packed = history == null ? 0 : history.floor(KeyIndex.limitOf(revision));
+            if (history != null && packed > 0 && !cache.find(history, packed, false, found.scratch)) {
+                wanted.add(new HistoryRowReader.Location(key, packed));
+            }
+        }
+        wanted.sort(Comparator.comparingLong(HistoryRowReader.Location::packed));
         Map<Bytes, KeyValue> versions = new HashMap<>();
         @Nullable KeyValue[] fetched = new KeyValue[HistoryRowReader.FETCH_MAX];
         long bytes = 0;
-        for (int from = 0; from < wanted.size() && bytes <= bytesMax; from += fetched.length) {
+        for (int from = 0; from < wanted.size() && bytes <= bytesMax; ) {
             rows.rows(wanted.subList(from, Math.min(wanted.size(), from + fetched.length)), true, fetched);
-            for (KeyValue kv : fetched) {
+            int covered = 1; // a query with large values ends early, and the next one continues after its last row
+            for (int i = 0; i < fetched.length; i++) {
+                KeyValue kv = fetched[i];
                 if (kv != null) {
                     versions.put(kv.key(), kv);
                     bytes += ResultMemory.bytesOf(1, kv.valueLength());
+                    covered = i + 1;
                 }
             }
+            from += covered;
         }
         guard.check(revision);
         return versions;
