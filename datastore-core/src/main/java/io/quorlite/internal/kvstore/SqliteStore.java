@@ -531,7 +531,9 @@ public final class SqliteStore implements Store {
     @Override
     public StoreFileReader openFileReader() {
         try {
-            return StoreFileReader.of(database.openSnapshot());
+            StoreFileReader reader = StoreFileReader.of(database.openSnapshot());
+            reader.afterClose(checkpointer.beginLongRead());
+            return reader;
         } catch (SQLException e) {
             throw StorageException.of("reading the database for a snapshot", e);
         }

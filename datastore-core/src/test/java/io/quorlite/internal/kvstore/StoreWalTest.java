@@ -2,6 +2,7 @@ package io.quorlite.internal.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.mvcc.KeySpace;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.Checkpointer;
@@ -36,6 +37,24 @@ class StoreWalTest {
 
             assertThat(Files.size(wal(fixture))).isZero();
             assertThat(largestWal(fixture, 200)).isLessThan(2 * Checkpointer.WAL_BYTES_LOW_DISK);
+            assertThat(fixture.fatal).isEmpty();
+        }
+    }
+
+    @Test
+    @Full
+    void walShrinksAfterLongRead() throws Exception {
+        try (StoreFixture fixture = new StoreFixture(directory.resolve("store.db"))) {
+            try (StoreFileReader reader = fixture.store.openFileReader()) {
+                assertThat(largestWal(fixture, 320)).isGreaterThan(2 * Checkpointer.WAL_BYTES_MAX);
+                assertThat(reader.position().revision()).isOne();
+            }
+
+            for (int round = 0; round < 200 && Files.size(wal(fixture)) > 2 * Checkpointer.WAL_BYTES_MAX; round++) {
+                var unused = largestWal(fixture, 10);
+            }
+
+            assertThat(Files.size(wal(fixture))).isLessThanOrEqualTo(2 * Checkpointer.WAL_BYTES_MAX);
             assertThat(fixture.fatal).isEmpty();
         }
     }

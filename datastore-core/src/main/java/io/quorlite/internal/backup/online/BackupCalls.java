@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
@@ -90,7 +91,8 @@ public final class BackupCalls {
             state.requireService();
             state.save();
             try {
-                var unused = state.use(store -> convert(state, store, file));
+                var unused = state.use(
+                        store -> convert(state, store, file, () -> disk.status().isFull()));
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }
@@ -101,7 +103,7 @@ public final class BackupCalls {
     }
 
     /** Writes the live data as etcd's database. Runs unthrottled like a copy, because the WAL grows meanwhile. */
-    static Path convert(StoreState state, Store store, Path file) {
+    static Path convert(StoreState state, Store store, Path file, BooleanSupplier diskIsFull) {
         try (StoreFileReader data = store.openFileReader();
                 BoltWriter database = BoltWriter.open(file)) {
             EtcdWriter.write(data, database, () -> {
@@ -109,6 +111,12 @@ public final class BackupCalls {
                     throw new DatastoreException(
                             Kind.OVERLOADED,
                             "the snapshot was aborted because this member is stopping or replacing its database; retry");
+                }
+                if (diskIsFull.getAsBoolean()) {
+                    throw new DatastoreException(
+                            Kind.OVERLOADED,
+                            "the snapshot was aborted because this member's disk is nearly full; free some space,"
+                                    + " or use another member");
                 }
             });
             return file;
@@ -185,8 +193,8 @@ public final class BackupCalls {
     }
 
     /**
-     * Rejects the backup if it would leave too little disk space for clients' writes. The space for the copy also
-     * covers the WAL's growth during a read of the live database.
+     * Rejects the backup if it would leave too little disk space for clients' writes. A read of the live database needs
+     * no copy, but the WAL grows into that space meanwhile.
      */
     public void requireSpace(Path file) throws IOException {
         DatabaseSize size = state.size();

@@ -30,6 +30,7 @@ import java.util.List;
 public final class StoreFileReader implements AutoCloseable {
     private final Connection connection;
     private final PositionRow meta;
+    private Runnable afterClose = () -> {};
 
     private StoreFileReader(Connection connection) throws SQLException {
         this.connection = connection;
@@ -60,6 +61,11 @@ public final class StoreFileReader implements AutoCloseable {
             connection.close();
             throw e;
         }
+    }
+
+    /** Sets an action that runs once, after the connection is closed. */
+    public void afterClose(Runnable action) {
+        afterClose = action;
     }
 
     public StorePosition position() {
@@ -123,6 +129,10 @@ public final class StoreFileReader implements AutoCloseable {
             connection.close();
         } catch (SQLException e) {
             throw StorageException.of("closing the key-value store file", e);
+        } finally {
+            Runnable action = afterClose;
+            afterClose = () -> {};
+            action.run();
         }
     }
 }

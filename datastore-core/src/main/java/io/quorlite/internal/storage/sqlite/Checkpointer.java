@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -111,10 +112,12 @@ public final class Checkpointer implements AutoCloseable {
     private volatile long restartFromBytes = WAL_BYTES_MAX;
 
     /**
-     * Whether the WAL still has the frames that accumulated while a {@link PinnedFile} blocked checkpoints. They are
-     * too many for the writer thread to checkpoint itself.
+     * Whether the WAL still has the frames that accumulated while a {@link PinnedFile} or a long read blocked
+     * checkpoints. They are too many for the writer thread to checkpoint itself.
      */
     private volatile boolean backlog;
+
+    private final AtomicInteger longReads = new AtomicInteger();
 
     // used only by the writer thread
     private long bytesSincePassive;
@@ -195,6 +198,18 @@ public final class Checkpointer implements AutoCloseable {
         }
     }
 
+    /**
+     * Notes a read transaction that may last for a minute. Until the caller runs the result, the writer does not wait
+     * for a WAL reset. The background thread then checkpoints the backlog.
+     */
+    public Runnable beginLongRead() {
+        longReads.incrementAndGet();
+        return () -> {
+            unpinned();
+            longReads.decrementAndGet();
+        };
+    }
+
     private void unpinned() {
         backlog = true;
         checkpointDue = true;
@@ -223,7 +238,8 @@ public final class Checkpointer implements AutoCloseable {
         bytesSincePassive += bytes;
         batchesSincePassive += batches;
         entriesSincePassive += entries;
-        boolean held = database.isPinned() || backlog; // if held, a WAL reset would fail or block writes for long
+        // If held, a WAL reset would fail or block writes for long.
+        boolean held = database.isPinned() || longReads.get() > 0 || backlog;
         if (restartDue && !held && running.tryLock()) { // if persist() holds the lock, the reset is tried later
             restartDue = false;
             long from = restartFromBytes;

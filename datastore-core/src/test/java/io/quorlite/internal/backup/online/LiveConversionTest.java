@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LiveConversionTest {
     @Test
-    void conversionOfLiveDatabaseYieldsToClose(@TempDir Path temp) throws Exception {
+    void conversionOfLiveDatabaseYieldsToFullDiskAndToClose(@TempDir Path temp) throws Exception {
         Path file = Files.createFile(temp.resolve("snapshot.db"));
         try (StoreState state =
                 new StoreState(SqliteStores.FACTORY, temp.resolve("quorlite.db"), 1, 1, failure -> {})) {
@@ -28,12 +28,15 @@ class LiveConversionTest {
                 store.commit(1, 1, 0);
             });
             state.save();
+            Path other = Files.createFile(temp.resolve("other.db"));
+            assertThatThrownBy(() -> state.use(store -> BackupCalls.convert(state, store, other, () -> true)))
+                    .hasMessageContaining("disk is nearly full");
 
             CompletableFuture<Void> closed = state.use(store -> {
                 CompletableFuture<Void> closing = CompletableFuture.runAsync(state::close);
                 assertThatThrownBy(() -> {
                             Polling.await("the close", state::isSwapPending);
-                            BackupCalls.convert(state, store, file);
+                            BackupCalls.convert(state, store, file, () -> false);
                         })
                         .hasMessageContaining("the snapshot was aborted");
                 return closing;
