@@ -124,8 +124,9 @@ class LimitedPreviousTest {
         if (delivered) {
             assertThat(((WatchMessage.Events) messages.get(1)).events())
                     .hasSize(100)
-                    .allMatch(sent ->
-                            sent.event().prevKv().key().equals(sent.event().kv().key()));
+                    .allSatisfy(sent -> assertThat(sent.event().prevKv())
+                            .extracting(KeyValue::key)
+                            .isEqualTo(sent.event().kv().key()));
         }
     }
 
