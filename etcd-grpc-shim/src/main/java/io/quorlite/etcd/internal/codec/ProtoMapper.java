@@ -1,7 +1,9 @@
 package io.quorlite.etcd.internal.codec;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorlite.auth.AuthException;
@@ -35,6 +37,8 @@ import io.quorlite.mvcc.TxnResult;
 import io.quorlite.server.internal.flow.ResponseChunkPool;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.watch.WatchRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -43,6 +47,17 @@ import java.util.List;
  * Requests that the store's types cannot represent are rejected with etcd's status. Thread-safe.
  */
 public final class ProtoMapper {
+    // The field numbers in WatchResponse, Event and KeyValue.
+    private static final int EVENTS = 11;
+    private static final int PREV_KV = 3;
+    private static final int VALUE = 5;
+
+    /**
+     * The size from which a deleted value is shared instead of copied. One range deletion can remove hundreds of
+     * megabytes, whose events the apply thread encodes.
+     */
+    private static final int SHARED_BYTES_MIN = 1 << 10;
+
     private static final Bytes SMALLEST_KEY = Bytes.wrap(new byte[] {0});
 
     private final NodeIdentity identity;
@@ -349,6 +364,46 @@ public final class ProtoMapper {
             builder.setPrevKv(keyValue(before));
         }
         return builder.build();
+    }
+
+    /** Encodes an event, including its tag and length. All watchers of the event share these bytes. */
+    static EventField eventField(KeyEvent event) {
+        KeyValue before = event.prevKv();
+        Event message = event(event);
+        try {
+            if (event.isDelete() && before != null && before.value().length() >= SHARED_BYTES_MIN) {
+                return sharing(message, before.value().unsafeArray());
+            }
+            byte[] field = new byte[CodedOutputStream.computeMessageSize(EVENTS, message)];
+            CodedOutputStream out = CodedOutputStream.newInstance(field);
+            out.writeMessage(EVENTS, message);
+            out.checkNoSpaceLeft();
+            return new EventField(List.of(field), field.length);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("the encoded event does not match its computed size", impossible);
+        }
+    }
+
+    /** Encodes the fields around the previous value. Only the previous lease follows that value. */
+    private static EventField sharing(Event message, byte[] value) throws IOException {
+        var before = message.getPrevKv();
+        int length = CodedOutputStream.computeMessageSize(EVENTS, message);
+        byte[] lease =
+                before.newBuilderForType().setLease(before.getLease()).build().toByteArray();
+        byte[] head = new byte[length - value.length - lease.length];
+        CodedOutputStream out = CodedOutputStream.newInstance(head);
+        begin(out, EVENTS, message.getSerializedSize());
+        message.toBuilder().clearPrevKv().build().writeTo(out);
+        begin(out, PREV_KV, before.getSerializedSize());
+        before.toBuilder().clearValue().clearLease().build().writeTo(out);
+        begin(out, VALUE, value.length);
+        out.checkNoSpaceLeft();
+        return new EventField(lease.length == 0 ? List.of(head, value) : List.of(head, value, lease), length);
+    }
+
+    private static void begin(CodedOutputStream out, int field, int length) throws IOException {
+        out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        out.writeUInt32NoTag(length);
     }
 
     private static RangeResponse.Builder rangeBody(RangeResult result) {

@@ -99,7 +99,7 @@ public final class WatchEncoder {
     private List<EncodedReply> events(WatchMessage.Events message, boolean fragmented) {
         List<EventField> fields = new ArrayList<>(message.events().size());
         for (WatchEvent event : message.events()) {
-            fields.add(event.encoded(message.prevKv(), EventField::of));
+            fields.add(event.encoded(message.prevKv(), ProtoMapper::eventField));
         }
         byte[] head = new Head(message.revision(), message.watchId()).bytes();
         EncodedReply whole = reply(head, fields);
