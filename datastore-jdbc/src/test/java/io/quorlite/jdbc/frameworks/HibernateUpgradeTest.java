@@ -52,6 +52,10 @@ class HibernateUpgradeTest {
     select id from Job where extract(epoch from current_timestamp) - extract(epoch from began) between 3000 and 4000
     select extract(epoch from created) - extract(epoch from seen) from Job
     update Job set due = current_date; select id from Job where due in (current_date - 1 day, current_date, current_date + 1 day)
+    delete from Job where ended < function('datetime', 'now', '-1 hour')
+    select id from Job where ended > function('datetime', current_timestamp, '-30 minutes')
+    select id from Job where function('datetime', ended, '+30 minutes') > current_timestamp
+    update Job set ended = began + 1 day + 2 hour; !select typeof(ended) from Job
     select j.id from Job j order by (select max(k.began) from Job k where k.id = j.id) desc
     select x.i from (select id i, began b from Job) x order by x.b desc
     with x as (select id i, began b from Job) select x.i from x x order by x.b desc
@@ -180,7 +184,7 @@ class HibernateUpgradeTest {
     }
 
     @Test
-    void warnsOnceIfEmptyColumnGetsCurrentTimeAsNumber() {
+    void warnsOnceIfEmptyColumnGetsCurrentTimeInDriversForm() {
         try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
             factory.inTransaction(session -> {
                 persist(session, 1);
@@ -192,7 +196,7 @@ class HibernateUpgradeTest {
         }
 
         assertThat(warnings)
-                .map(warning -> warning.replaceFirst(" gets the current time as a number.*", ""))
+                .map(warning -> warning.replaceFirst(" gets the current time as .*", ""))
                 .containsExactlyInAnyOrder("column job.created", "column job.seen", "column job.began");
     }
 

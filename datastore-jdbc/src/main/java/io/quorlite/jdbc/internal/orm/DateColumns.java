@@ -28,6 +28,7 @@ final class DateColumns {
     private static final String TEMPORARY = "hte_";
 
     private final DateStorage storage;
+    private final Set<String> mapped = ConcurrentHashMap.newKeySet();
     private final Set<String> withText = ConcurrentHashMap.newKeySet();
     private final Set<String> mixed = ConcurrentHashMap.newKeySet();
 
@@ -51,22 +52,19 @@ final class DateColumns {
         mixed.add(name);
     }
 
-    boolean hasText() {
-        return !withText.isEmpty();
-    }
-
     /**
-     * Decides in which form a column gets the current time. Warns once if an empty column gets a number, because the
-     * application may expect text there.
+     * Decides in which form a column gets the current time. Warns once if an empty column gets the driver's form,
+     * because the application may expect text in UTC there.
      */
-    boolean takesCurrentTimeAsText(String name) {
-        if (name.startsWith(TEMPORARY)) {
+    boolean takesCurrentTimeAsText(String target) {
+        String name = mapped.contains(target) ? target : target.replaceFirst("^" + TEMPORARY, "");
+        if (!mapped.contains(name) && target.startsWith(TEMPORARY)) { // the column is in another table of the entity
             return withText.stream().anyMatch(column -> column.endsWith(name.substring(name.indexOf('.'))));
         }
-        if (storage.isNumeric() && known.add(name)) {
-            MappingCheck.warn("column " + name + " gets the current time as a number (date_class=" + storage.dateClass()
-                    + "), but release 0.5 wrote text; if native SQL compares the column with text such as"
-                    + " datetime('now'), use date_class=iso as docs/guides/spring.md describes");
+        if (DateExpressions.recognizesUtcText(storage) && known.add(name)) {
+            MappingCheck.warn("column " + name + " gets the current time as date_class=" + storage.dateClass()
+                    + ", but release 0.5 wrote text in UTC; if the application relies on that text, as native SQL with"
+                    + " datetime('now') does, use date_class=iso as docs/guides/spring.md describes");
         }
         return withText.contains(name);
     }
@@ -85,6 +83,7 @@ final class DateColumns {
     }
 
     private void sample(Connection connection, String table, String column) throws SQLException {
+        mapped.add(name(table, column));
         String mismatch = storage.isNumeric()
                 ? "v > ''"
                 : DateExpressions.recognizesUtcText(storage)

@@ -5,6 +5,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.TimeZone;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,15 +30,14 @@ import org.jspecify.annotations.Nullable;
  * @param operands returns the SQL that stands for an expression which this class does not translate
  * @param utcText whether a timestamp in the form of SQLite's {@code current_timestamp} is in UTC. The driver reads such
  *     text as a local time
- * @param nativeUtc whether SQLite's own date functions get the current time in UTC, and an epoch counts in UTC, because
- *     columns hold such text
+ * @param readsMixedTable whether the query has a table with such text, so that an epoch counts in UTC as in release 0.5
  */
 record DateExpressions(
         DateStorage storage,
         ZoneId localZone,
         Function<SqlAstNode, String> operands,
         boolean utcText,
-        boolean nativeUtc) {
+        BooleanSupplier readsMixedTable) {
     private static final Pattern NOW =
             Pattern.compile("(current_|local_?|offset_)(date|time|timestamp|datetime)|(current_)?instant");
 
@@ -75,7 +75,7 @@ record DateExpressions(
 
     /** Returns the translation for text that a column default or release 0.5 wrote as the current time. */
     DateExpressions withUtcText() {
-        return new DateExpressions(storage, localZone, operands, recognizesUtcText(storage), nativeUtc);
+        return new DateExpressions(storage, localZone, operands, recognizesUtcText(storage), readsMixedTable);
     }
 
     /**
@@ -147,42 +147,75 @@ record DateExpressions(
 
     /** Returns whether an expression calls one of SQLite's own date functions that return text. */
     static boolean isNativeText(SqlAstNode node) {
-        return Kind.of(node) == null && nameOf(node).matches("date|time|datetime|strftime");
+        return Kind.of(node) == null
+                && nameOf(node).matches("date|time|datetime|strftime")
+                && !((FunctionExpression) node).getArguments().isEmpty()
+                && ((FunctionExpression) node).getArguments().stream().noneMatch(Format.class::isInstance);
     }
 
-    /** Returns the sides of a comparison with one of SQLite's own date functions, with dates as text. */
+    /** Returns the sides of a comparison with one of SQLite's own date functions, with dates as text in one zone. */
     Stream<String> besideNativeText(List<Expression> sides) {
+        boolean inUtc = sides.stream().anyMatch(DateExpressions::mentionsNow);
         // Hibernate does not know the type of those functions, and therefore neither that of a parameter beside them.
-        Kind untyped = sides.stream().anyMatch(side -> nameOf(side).equals("date"))
-                ? Kind.DATE
-                : sides.stream().anyMatch(side -> nameOf(side).equals("datetime")) ? Kind.TIMESTAMP : null;
-        return sides.stream()
-                .map(side -> text(
-                        side,
-                        Kind.of(side) == null && side instanceof SqmParameterInterpretation ? untyped : Kind.of(side)));
+        Kind untyped = sides.stream()
+                .filter(side -> nameOf(side).matches("date|datetime"))
+                .map(side -> nameOf(side).equals("date")
+                        ? Kind.DATE
+                        : Kind.of(argument(side, 0)) == Kind.INSTANT ? Kind.INSTANT : Kind.TIMESTAMP)
+                .findFirst()
+                .orElse(null);
+        return sides.stream().map(side -> {
+            if (isNativeText(side) && hasDateArgument((FunctionExpression) side)) {
+                return nativeCall((FunctionExpression) side, inUtc);
+            }
+            boolean isUntyped = Kind.of(side) == null && side instanceof SqmParameterInterpretation;
+            return text(side, isUntyped ? untyped : Kind.of(side), inUtc);
+        });
+    }
+
+    /** Returns whether an expression or a native call has the current timestamp, which is in UTC for SQLite. */
+    private static boolean mentionsNow(SqlAstNode node) {
+        if (isNativeText(node)) {
+            List<? extends SqlAstNode> arguments = ((FunctionExpression) node).getArguments();
+            return arguments.stream().anyMatch(DateExpressions::mentionsNow)
+                    && arguments.stream().noneMatch(argument -> isLiteral(argument, "localtime"));
+        }
+        return isLiteral(node, "now") || (derivesFromNow(node) && isTimestamp(Kind.of(node)));
+    }
+
+    private static boolean isLiteral(SqlAstNode node, String text) {
+        return node instanceof Literal literal && text.equals(literal.getLiteralValue());
     }
 
     /** Returns a date in a form that SQLite's own date functions read, and any other expression unchanged. */
-    private String text(SqlAstNode node, @Nullable Kind kind) {
+    private String text(SqlAstNode node, @Nullable Kind kind, boolean inUtc) {
         String value = operands.apply(node);
         if (kind == null || kind == Kind.UTC_TIME || !recognizesUtcText(storage)) {
             return value;
         }
         if (derivesFromNow(node)) {
-            return nativeUtc ? asUtcText(kind, node) : iso(kind, local(node));
+            return asUtcText(kind, node);
         }
-        return "iif(%s,%2$s,coalesce(%3$s,%2$s))"
-                .formatted(isForeignText(value), value, iso(kind, millis(node, zone(kind))));
+        ZoneId zone = inUtc && isTimestamp(kind) ? ZoneOffset.UTC : zone(kind);
+        return "iif(%s,%2$s,coalesce(%3$s,%2$s))".formatted(isForeignText(value), value, iso(kind, millis(node, zone)));
     }
 
     /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
-    private String nativeCall(FunctionExpression call) {
-        boolean isMillis = storage.dateClass() == DateStorage.DateClass.INTEGER && !storage.seconds();
+    private String nativeCall(FunctionExpression call, boolean besideNow) {
+        boolean inUtc = besideNow || call.getFunctionName().matches("julianday|unixepoch");
+        boolean converts = storage.isNumeric()
+                ? storage.dateClass() == DateStorage.DateClass.INTEGER && !storage.seconds()
+                : inUtc;
         return call.getArguments().stream()
-                .map(argument -> isMillis || (nativeUtc && derivesFromNow(argument))
-                        ? text(argument, Kind.of(argument))
+                .map(argument -> converts || derivesFromNow(argument)
+                        ? text(argument, Kind.of(argument), inUtc)
                         : operands.apply(argument))
                 .collect(Collectors.joining(",", call.getFunctionName() + "(", ")"));
+    }
+
+    /** Returns the date to which nested arithmetic adds. */
+    static SqlAstNode baseOf(SqlAstNode node) {
+        return nameOf(node).equals("timestampadd") ? baseOf(argument(node, 2)) : node;
     }
 
     /** Returns an expression's code in {@link SqlTypes}. */
@@ -233,7 +266,8 @@ record DateExpressions(
         return switch (name) {
             case "extract" -> {
                 SqlAstNode source = argument(call, 1);
-                boolean isUtc = nativeUtc && unitOf(call).equals("EPOCH") && isTimestamp(Kind.of(source));
+                boolean isUtc =
+                        readsMixedTable.getAsBoolean() && unitOf(call).equals("EPOCH") && isTimestamp(Kind.of(source));
                 yield DateSql.extract(
                         unitOf(call), isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : local(source));
             }
@@ -242,7 +276,7 @@ record DateExpressions(
                 if (function.getArguments().size() == 2 && argument(call, 1) instanceof Format pattern) {
                     yield DateSql.format(local(argument(call, 0)), pattern.getFormat());
                 }
-                yield !name.equals("format") && hasDateArgument(function) ? nativeCall(function) : null;
+                yield !name.equals("format") && hasDateArgument(function) ? nativeCall(function, false) : null;
             }
             case "concat" ->
                 hasDateArgument((FunctionExpression) call)

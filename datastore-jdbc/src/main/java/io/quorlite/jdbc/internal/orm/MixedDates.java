@@ -43,6 +43,13 @@ final class MixedDates {
         tablesByAlias.put(table.getIdentificationVariable(), table.getTableExpression());
     }
 
+    /** Returns whether one of the tables that the query has named so far has a mixed column. */
+    boolean hasMixedTable() {
+        return tablesByAlias.values().stream()
+                .map(table -> DateColumns.name(table, ""))
+                .anyMatch(prefix -> columns.stream().anyMatch(column -> column.startsWith(prefix)));
+    }
+
     static boolean isCase(SqlAstNode node) {
         return node instanceof CaseSearchedExpression || node instanceof CaseSimpleExpression;
     }

@@ -91,7 +91,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(),
                 this::operand,
                 false,
-                columns.hasText());
+                mixed::hasMixedTable);
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
@@ -158,7 +158,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                         && mixed.includes(call)
                 ? "iif(%s,%s,%s)"
                         .formatted(
-                                dates.isForeignText(operand(call.getArguments().get(2))),
+                                dates.isForeignText(operand(DateExpressions.baseOf(call))),
                                 dates.asForeignText(kind, value),
                                 dates.as(kind, value))
                 : null;
