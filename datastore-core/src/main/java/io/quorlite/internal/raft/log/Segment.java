@@ -262,6 +262,9 @@ final class Segment implements Closeable {
             return;
         }
         synchronized (allocation) {
+            if (needed <= allocated) {
+                return; // the background thread was ahead
+            }
             long target = Math.min(allocated + growthBytes, options.segmentBytes());
             writeZeros(file, needed, target);
             allocated = Math.max(needed, target);
