@@ -90,9 +90,12 @@ public final class BackupCalls {
             BackupFiles.createPrivate(file);
             state.requireService();
             state.save();
+            // On a disk that is already nearly full, requireSpace has admitted this snapshot of a small store.
+            BooleanSupplier diskIsFull = disk.status().isFull()
+                    ? () -> disk.status().freeBytes() == 0
+                    : () -> disk.status().isFull();
             try {
-                var unused = state.use(
-                        store -> convert(state, store, file, () -> disk.status().isFull()));
+                var unused = state.use(store -> convert(state, store, file, diskIsFull));
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }

@@ -332,8 +332,8 @@ public final class Checkpointer implements AutoCloseable {
         }
         checkpointDue = false;
         boolean catchingUp = backlog;
-        if (!catchingUp && database.isPinned()) {
-            database.syncWal(); // while pinned, a checkpoint would sort the WAL but copy nothing
+        if (!catchingUp && (database.isPinned() || longReads.get() > 0)) {
+            database.syncWal(); // until that reader ends, a checkpoint would sort the WAL but copy nothing
             return;
         }
         long frames = checkpoint();
