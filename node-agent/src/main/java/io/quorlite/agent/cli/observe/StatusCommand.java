@@ -51,11 +51,10 @@ public final class StatusCommand extends AgentCommand {
     @Override
     public ExitCode execute() throws Exception {
         AdminClient client = AdminClients.open(this);
-        if (wait != null) {
-            awaitLevel(client, wait);
-        }
+        ClusterStatus awaited = wait == null ? null : awaitLevel(client, wait);
         if (!watch) {
-            return show(settled(client));
+            // A second request could meet a leadership transfer, which often follows a member's return.
+            return show(awaited == null ? settled(client) : awaited);
         }
         long startNanos = System.nanoTime();
         Duration limit = timeout(Duration.ofDays(36_500));
@@ -96,16 +95,16 @@ public final class StatusCommand extends AgentCommand {
         }
     }
 
-    private void awaitLevel(AdminClient client, Wait level) throws InterruptedException {
+    /** Returns the cluster status that ended the wait, or null if the level concerns only the node. */
+    private @Nullable ClusterStatus awaitLevel(AdminClient client, Wait level) throws InterruptedException {
         Duration limit = timeout(Duration.ofMinutes(1));
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         String last = "";
         while (System.nanoTime() < deadlineNanos) {
             try {
-                if (level == Wait.READY
-                        ? client.nodeStatus(CALL).ready()
-                        : isHighlyAvailable(client.clusterStatus(CALL))) {
-                    return;
+                ClusterStatus status = level == Wait.HA ? client.clusterStatus(CALL) : null;
+                if (status == null ? client.nodeStatus(CALL).ready() : isHighlyAvailable(status)) {
+                    return status;
                 }
                 last = level == Wait.READY
                         ? "the node is not serving requests yet"
