@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.testing.Directories.copy;
+import static io.quorlite.testing.Directories.copyRunning;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -95,7 +95,7 @@ class DatastoreTest {
                 LoopbackCluster.put(store, "key-" + i % 10, "value-" + i);
             }
             hash = LoopbackCluster.get(store.hash(0));
-            copy(dir, crashed);
+            copyRunning(dir, crashed);
         }
         // Simulate a power loss: only the synced part of the database remains.
         Files.delete(crashed.resolve("db/quorlite.db-wal"));

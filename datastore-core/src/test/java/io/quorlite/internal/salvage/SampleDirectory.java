@@ -4,7 +4,6 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;
@@ -62,19 +61,8 @@ final class SampleDirectory {
                     .join()
                     .kvs()
                     .forEach(kv -> keys.put(kv.key(), kv));
-            Polling.await("a copy between two background writes", () -> {
-                FileTrees.delete(killed);
-                var before = versions();
-                Directories.copy(stopped, killed);
-                return before.equals(versions());
-            });
+            Directories.copyRunning(stopped, killed);
         }
-    }
-
-    private List<String> versions() throws IOException {
-        return Directories.files(stopped).stream()
-                .map(file -> file + " " + file.toFile().lastModified())
-                .toList();
     }
 
     private void write(Datastore store, Random random, int count, int valueBytesMax) throws SQLException {

@@ -50,6 +50,39 @@ public final class Directories {
         return files;
     }
 
+    /**
+     * Copies the directory of a running, idle member as a kill would leave it. A background write during a plain copy
+     * can combine files that never existed together, so this method repeats the copy until it equals the source.
+     */
+    public static void copyRunning(Path from, Path to) {
+        Polling.await("a copy between two background writes", () -> {
+            delete(to);
+            copy(from, to);
+            List<Path> files = files(from);
+            try {
+                for (Path file : files) {
+                    if (Files.mismatch(file, to.resolve(from.relativize(file))) >= 0) {
+                        return false;
+                    }
+                }
+            } catch (NoSuchFileException changed) {
+                return false;
+            }
+            return files.size() == files(to).size();
+        });
+    }
+
+    private static void delete(Path path) throws IOException {
+        if (Files.isDirectory(path)) {
+            try (Stream<Path> entries = Files.list(path)) {
+                for (Path entry : entries.toList()) {
+                    delete(entry);
+                }
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
     /** Copies a file or a directory tree. Skips files that a running member deletes during the copy. */
     public static void copy(Path from, Path to) throws IOException {
         Files.copy(from, to);

@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.replication;
 
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Directories.copy;
+import static io.quorlite.testing.Directories.copyRunning;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -65,10 +66,10 @@ class SqlRestartTest {
             DatabasesTest.run(store, "app", "CREATE TABLE t(a INTEGER PRIMARY KEY, b)");
             insert(store, 10);
             DatastoreAccess.node(store).replica().persist();
-            copy(running, earlier);
+            copyRunning(running, earlier);
             insert(store, 10);
             DatastoreAccess.node(store).replica().persist();
-            copy(running, later);
+            copyRunning(running, later);
         }
     }
 
