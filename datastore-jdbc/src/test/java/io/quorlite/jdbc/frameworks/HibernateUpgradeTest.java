@@ -1,6 +1,7 @@
 package io.quorlite.jdbc.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.PlainSessionSource;
@@ -9,6 +10,10 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Query;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -67,6 +72,32 @@ class HibernateUpgradeTest {
     insert into Job(id, created, seen, began) select id + 9, created, instant, current_timestamp from Job; !select distinct typeof(began) from Job
     insert into Job(id, created, seen, ended) select id + 9, created, seen, began from Job where id < 3 and began < current_timestamp
     update Job set due = current_date; !select distinct length(due) from Job""";
+
+    /** The native SQL of an application for release 0.5, which found the current time as text in a new database. */
+    private static final String NATIVE = """
+    delete from Job where created < datetime('now', '-30 days')
+    delete from Job where DATETIME('now', '-1 hour') >= "seen"
+    delete from main.Job where main.Job.began < datetime(current_timestamp, '-1 hour')
+    select id from Job j where j.created <= current_timestamp and j.[seen] > datetime('now', '-1 hour')
+    select id from Job where coalesce(ended, began) between datetime('now', '-1 hour') and current_timestamp
+    select id from Job where created not between datetime('now', '-1 hour') and datetime('now', '+1 hour')
+    select id from Job where due in (date('now', '-1 day'), current_date, date('now', '+1 day'))
+    select id from Job where (select max(k.created) from Job as k) > (datetime('now', '-1 hour'))
+    select id from Job where case when id = 1 then began else seen end > datetime('now', '-1 hour')
+    select id from Job where began > date('now', '-1 day') || ' 00:00:00'
+    select count(*) from Job group by note having min(seen) > strftime('%Y-%m-%d %H:%M', 'now', '-1 hour')
+    update Job set note = created < datetime('now', '-1 hour'), ended = current_timestamp returning note, typeof(ended)
+    select id from Job where id in (select id from Job where seen > datetime('now', '-1 hour'))""";
+
+    /** Native SQL that differs by the zone's offset with {@code date_class=text}, which stores local times. */
+    private static final String NATIVE_ON_NUMBERS = """
+    delete from Job where created < '2021-01-01'
+    delete from Job where id > ? and ? > began
+    delete from Job where id > :first and seen < :second
+    delete from Job where seen < ?2 and id > ?1
+    select id from Job where created not like '1999-%' and seen >= '2021-01-01T00:00'
+    select id from Job where julianday('now') - julianday(created) < 0.01
+    select abs(strftime('%s', 'now') - strftime('%s', seen)) < 600, length(date(max(began), '+1 day')) from Job""";
 
     /** The community's dialect under a name that Quorlite does not replace. */
     public static final class Community extends SQLiteDialect {
@@ -181,6 +212,118 @@ class HibernateUpgradeTest {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
 
         assertThat(observe(dateClass, false)).containsExactlyElementsOf(observe(dateClass, true));
+    }
+
+    /** Fills a new database, and runs statements through a data source that Hibernate does not know. */
+    private List<String> observeNew(String dateClass, boolean community, String schema, String statements)
+            throws SQLException {
+        DataSource database = database(community + ".db", dateClass);
+        factory(database, true).close();
+        List<String> results = new ArrayList<>();
+        try (Connection connection = database.getConnection()) {
+            connection.createStatement().execute(schema);
+            try (SessionFactory factory = factory(database(community + ".db", dateClass), community)) {
+                factory.inTransaction(session -> {
+                    persist(session, 1);
+                    persist(session, 2);
+                    run(session, "update Job set began = current_timestamp, due = current_date");
+                });
+                connection.setAutoCommit(false);
+                for (String sql : statements.lines().toList()) {
+                    results.add(sql + " -> " + run(connection, sql, 0, "2021-01-01 00:00:00"));
+                    connection.rollback();
+                }
+            }
+        }
+        return results;
+    }
+
+    /** Returns the update count, or the labels and values of all rows. */
+    private static String run(Connection connection, String sql, Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < statement.getParameterMetaData().getParameterCount(); i++) {
+                statement.setObject(i + 1, values[i]);
+            }
+            if (!statement.execute()) {
+                return "changed " + statement.getUpdateCount();
+            }
+            List<String> cells = new ArrayList<>();
+            for (ResultSet rows = statement.getResultSet(); rows.next(); ) {
+                for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                    cells.add(rows.getMetaData().getColumnLabel(i) + "=" + rows.getString(i));
+                }
+            }
+            return cells.toString();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTC, integer", "America/New_York, integer", "Asia/Tokyo, real", "America/New_York, text"})
+    void keepsResultsOfNativeSqlOnNewDatabase(String zone, String dateClass) throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        String statements = NATIVE + (dateClass.equals("text") ? "" : "\n" + NATIVE_ON_NUMBERS);
+
+        assertThat(observeNew(dateClass, false, "select 1", statements))
+                .containsExactlyElementsOf(observeNew(dateClass, true, "select 1", statements));
+    }
+
+    @Test
+    void keepsTextInEmptyColumnsThatTriggerOrViewUsesAsText() throws SQLException {
+        String schema = """
+    create trigger expiry after insert on Job begin delete from Job where created < datetime('now', '-30 days'); end;
+    create view recent as select id from Job where julianday('now') - julianday(began) < 1""";
+
+        assertThat(observeNew(
+                        "integer",
+                        false,
+                        schema,
+                        "select typeof(created) c, typeof(seen) s from recent natural join Job"))
+                .singleElement(STRING)
+                .endsWith("[c=text, s=integer, c=text, s=integer]");
+        assertThat(warnings)
+                .filteredOn(warning -> warning.startsWith("the schema uses"))
+                .hasSize(2);
+    }
+
+    @Test
+    void leavesNativeSqlForNumbersUnchanged() throws SQLException {
+        String statements = """
+    select length(datetime(created / 1000, 'unixepoch')) from Job where id = 1
+    select datetime(created, 'unixepoch') is null from Job where id = 1
+    select count(*) from Job where created > strftime('%s', 'now', '-1 hour') * 1000 and seen > unixepoch() * 1000 - 600000
+    select count(*) from Job where created < 9000000000000 and seen > ? and note is not '2020-01-01'
+    select count(*) from Job where id > ?1 and created > ?1 and ?2 like '2021-%'
+    select count(*) from Job where note is null and 'created < datetime()' > '' -- and created < date()
+    select count(*) from other where created < current_timestamp""";
+
+        assertThat(observeNew("integer", false, "create table other as select 9e12 created", statements))
+                .map(line -> line.replaceFirst(".*[= ]", ""))
+                .containsExactly("19]", "1]", "2]", "2]", "2]", "2]", "1]");
+    }
+
+    @Test
+    void storesDefinitionsUnchanged() throws SQLException {
+        DataSource database = database("view.db", "integer");
+        String view = "CREATE VIEW old AS SELECT id FROM Job WHERE created < current_timestamp";
+        try (SessionFactory unused = factory(database, false);
+                Connection connection = database.getConnection()) {
+            run(connection, view);
+
+            assertThat(run(connection, "select sql from sqlite_schema where name = 'old'"))
+                    .contains(view);
+        }
+    }
+
+    @Test
+    void stopsConvertingAfterFactoryIsClosed() throws SQLException {
+        String count = "select count(*) n from Job where created < datetime('now', '-1 day')";
+        assertThat(observeNew("integer", false, "select 1", count))
+                .singleElement(STRING)
+                .endsWith("[n=0]");
+
+        try (Connection connection = database("false.db", "integer").getConnection()) {
+            assertThat(run(connection, count)).isEqualTo("[n=2]");
+        }
     }
 
     @Test

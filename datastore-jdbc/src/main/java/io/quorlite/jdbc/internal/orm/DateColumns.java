@@ -1,5 +1,7 @@
 package io.quorlite.jdbc.internal.orm;
 
+import io.quorlite.jdbc.internal.nativesql.NativeDates;
+import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -9,34 +11,57 @@ import java.sql.SQLSyntaxErrorException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.hibernate.HibernateException;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Table;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The forms in which the mapped date columns hold their values, as sampled at Hibernate's start. Thread-safe.
  *
  * <p>A <i>mixed</i> column may hold text that the driver did not write. Release 0.5, column defaults and SQL scripts
  * write such text, and an update may copy it. Native SQL may rely on the text that the start has found, so those
- * columns keep getting the current time as text.
+ * columns keep getting the current time as text. So does an empty column that a view or trigger uses as text.
+ * {@link NativeDates} converts the other columns if native SQL uses them as text.
  */
 final class DateColumns {
     /** The prefix of the temporary table through which Hibernate inserts into an entity with several tables. */
     private static final String TEMPORARY = "hte_";
 
     private final DateStorage storage;
+    private final NativeDates nativeDates;
     private final Set<String> mapped = ConcurrentHashMap.newKeySet();
+    private final Map<String, UnaryOperator<String>> conversions = new ConcurrentHashMap<>();
+    private final Set<String> withCurrentTime = ConcurrentHashMap.newKeySet();
     private final Set<String> withText = ConcurrentHashMap.newKeySet();
     private final Set<String> mixed = ConcurrentHashMap.newKeySet();
 
     /** The columns that had values at the start, or that have caused a warning since. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-    DateColumns(DateStorage storage) {
+    DateColumns(String url, DateStorage storage) {
         this.storage = storage;
+        nativeDates = new NativeDates(url, storage, this::conversionOf);
+    }
+
+    NativeDates nativeDates() {
+        return nativeDates;
+    }
+
+    /**
+     * Returns the conversion of a column for native SQL, or null. With {@code date_class=text}, native SQL may rely on
+     * the driver's local times, unless the column gets the current time.
+     */
+    private @Nullable UnaryOperator<String> conversionOf(String name) {
+        return withText.contains(name) || !(storage.isNumeric() || withCurrentTime.contains(name))
+                ? null
+                : conversions.get(name);
     }
 
     static String name(String table, String column) {
@@ -54,29 +79,56 @@ final class DateColumns {
 
     /**
      * Decides in which form a column gets the current time. Warns once if an empty column gets the driver's form,
-     * because the application may expect text in UTC there.
+     * because another program may expect text in UTC there.
      */
     boolean takesCurrentTimeAsText(String target) {
         String name = mapped.contains(target) ? target : target.replaceFirst("^" + TEMPORARY, "");
         if (!mapped.contains(name) && target.startsWith(TEMPORARY)) { // the column is in another table of the entity
             return withText.stream().anyMatch(column -> column.endsWith(name.substring(name.indexOf('.'))));
         }
+        withCurrentTime.add(name);
         if (DateExpressions.recognizesUtcText(storage) && known.add(name)) {
             MappingCheck.warn("column " + name + " gets the current time as date_class=" + storage.dateClass()
-                    + ", but release 0.5 wrote text in UTC; if the application relies on that text, as native SQL with"
-                    + " datetime('now') does, use date_class=iso as docs/guides/spring.md describes");
+                    + ", but release 0.5 wrote text in UTC; if a program reads the column as a string or without"
+                    + " Hibernate in its JVM, use date_class=iso as docs/guides/spring.md describes");
         }
         return withText.contains(name);
     }
 
     /** Samples the columns for values of another {@code date_class}. SQLite sorts every number before every text. */
-    void sample(Connection connection, Collection<Table> tables) throws SQLException {
+    void sample(Connection connection, SessionFactoryImplementor factory, Collection<Table> tables)
+            throws SQLException {
+        DateExpressions dates = new DateExpressions(
+                storage, DateExpressions.localZoneOf(factory, storage), Object::toString, false, () -> false);
         for (Table table : tables) {
             for (Column column : table.getColumns()) {
-                if (table.isPhysicalTable()
-                        && column.getValue() instanceof BasicValue value
-                        && DateExpressions.Kind.of(value.resolve().getJdbcType().getDefaultSqlTypeCode()) != null) {
+                Kind kind = table.isPhysicalTable() && column.getValue() instanceof BasicValue value
+                        ? Kind.of(value.resolve().getJdbcType().getDefaultSqlTypeCode())
+                        : null;
+                if (kind != null) {
                     sample(connection, table.getName(), column.getName());
+                }
+                if (kind != null && kind != Kind.UTC_TIME && DateExpressions.recognizesUtcText(storage)) {
+                    conversions.put(
+                            name(table.getName(), column.getName()), reference -> dates.asNativeText(kind, reference));
+                }
+            }
+        }
+        keepTextForDefinitions(connection);
+    }
+
+    /** Keeps text in the empty columns that the schema uses as text, because the driver cannot convert them there. */
+    private void keepTextForDefinitions(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement("SELECT sql FROM sqlite_schema WHERE sql > ''")) {
+            for (ResultSet definitions = query.executeQuery(); definitions.next(); ) {
+                for (String name : nativeDates.usedAsText(definitions.getString(1), conversions::containsKey)) {
+                    if (known.add(name)) {
+                        MappingCheck.warn("the schema uses column " + name
+                                + " as text, which does not match date_class=" + storage.dateClass()
+                                + "; use date_class=iso as docs/guides/spring.md describes");
+                        withText.add(name);
+                        mixed.add(name);
+                    }
                 }
             }
         }

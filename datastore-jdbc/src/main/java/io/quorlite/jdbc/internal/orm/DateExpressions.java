@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
@@ -64,6 +65,12 @@ record DateExpressions(
                 default -> null;
             };
         }
+    }
+
+    /** Returns the zone in which Hibernate and the driver store times without an offset. */
+    static ZoneId localZoneOf(SessionFactoryImplementor factory, DateStorage storage) {
+        TimeZone zone = factory.getSessionFactoryOptions().getJdbcTimeZone();
+        return zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId();
     }
 
     /** Returns whether the driver's values differ in form from SQLite's {@code current_timestamp}. */
@@ -129,6 +136,17 @@ record DateExpressions(
         return isTimestamp(kind) && isTimestamp(Kind.of(node))
                 ? foreignText(kind, millis(node, ZoneOffset.UTC))
                 : asForeignText(Kind.of(node) == Kind.DATE ? Kind.DATE : kind, node);
+    }
+
+    /**
+     * Returns a column's value as the text that SQLite's own {@code current_timestamp} or its kin would have stored.
+     */
+    String asNativeText(Kind kind, String column) {
+        ZoneId zone = isTimestamp(kind) ? ZoneOffset.UTC : zone(kind);
+        String millis = storage.isNumeric()
+                ? DateSql.shift(number(column), ZoneOffset.UTC, zone)
+                : DateSql.shift(DateSql.parse(column), zone(kind), zone);
+        return "iif(%s,%s,%s)".formatted(isForeignText(column), column, foreignText(kind, millis));
     }
 
     private static String foreignText(Kind kind, String millis) {
@@ -385,11 +403,16 @@ record DateExpressions(
         if (!storage.isNumeric()) {
             return text;
         }
-        String number = storage.dateClass() == DateStorage.DateClass.REAL
+        // SQL scripts and column defaults write text, which the driver also reads.
+        return "iif(typeof(" + value + ")='text'," + text + "," + DateSql.shift(number(value), ZoneOffset.UTC, zone)
+                + ")";
+    }
+
+    /** Returns a stored number as milliseconds since 1970. */
+    private String number(String value) {
+        return storage.dateClass() == DateStorage.DateClass.REAL
                 ? DateSql.round("(" + value + "-2440587.5)*86400000")
                 : storage.seconds() ? "(" + value + "*1000)" : value;
-        // SQL scripts and column defaults write text, which the driver also reads.
-        return "iif(typeof(" + value + ")='text'," + text + "," + DateSql.shift(number, ZoneOffset.UTC, zone) + ")";
     }
 
     /** Returns whether an expression is the current timestamp, or a fixed time from it. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.hibernate.HibernateException;
 import org.hibernate.SessionFactory;
@@ -49,9 +50,8 @@ public final class MappingCheck implements Integrator {
             return;
         }
         JdbcServices services = factory.getJdbcServices();
-        Check dates = connection -> ((QuorliteDialect) services.getDialect())
-                .dateColumns()
-                .sample(connection, model.collectTableMappings());
+        Supplier<DateColumns> columns = () -> ((QuorliteDialect) services.getDialect()).dateColumns();
+        Check dates = connection -> columns.get().sample(connection, factory, model.collectTableMappings());
         boolean dropsTables = schemaActionIs(factory, "hibernate.hbm2ddl.auto", "create|create-drop|truncate")
                 || schemaActionIs(factory, JPA_ACTION, "drop-and-create|create-drop|truncate");
         boolean loadsScript = Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION)
@@ -70,6 +70,16 @@ public final class MappingCheck implements Integrator {
                     run(dates, services, true);
                 } else if (updates) {
                     run(connection -> checkConstraints(connection, model), services, true);
+                }
+                if (isQuorlite) {
+                    columns.get().nativeDates().open();
+                }
+            }
+
+            @Override
+            public void sessionFactoryClosed(SessionFactory closed) {
+                if (isQuorlite) {
+                    columns.get().nativeDates().close();
                 }
             }
         });
