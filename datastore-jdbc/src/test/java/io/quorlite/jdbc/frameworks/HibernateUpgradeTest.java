@@ -6,6 +6,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Seeds;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Query;
@@ -21,9 +22,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TimeZone;
+import java.util.function.Function;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowingConsumer;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.CurrentTimestamp;
@@ -87,11 +91,15 @@ class HibernateUpgradeTest {
     select id from Job where began > date('now', '-1 day') || ' 00:00:00'
     select count(*) from Job group by note having min(seen) > strftime('%Y-%m-%d %H:%M', 'now', '-1 hour')
     update Job set note = created < datetime('now', '-1 hour'), ended = current_timestamp returning note, typeof(ended)
+    delete from Job where substr(created, 1, 10) < date('now', '-30 days') or cast(seen as text) < date('now', '-1 day')
+    delete from Job where (created) < datetime('now', '-30 days')
+    select x.id from (select * from Job) x where x.created > datetime('now', '-30 days')
     select id from Job where id in (select id from Job where seen > datetime('now', '-1 hour'))""";
 
     /** Native SQL that differs by the zone's offset with {@code date_class=text}, which stores local times. */
     private static final String NATIVE_ON_NUMBERS = """
     delete from Job where created < '2021-01-01'
+    select id from Job where created not like '2017%' and id > ? and seen >= ? || ''
     delete from Job where id > ? and ? > began
     delete from Job where id > :first and seen < :second
     delete from Job where seen < ?2 and id > ?1
@@ -281,8 +289,143 @@ class HibernateUpgradeTest {
                 .singleElement(STRING)
                 .endsWith("[c=text, s=integer, c=text, s=integer]");
         assertThat(warnings)
-                .filteredOn(warning -> warning.startsWith("the schema uses"))
+                .filteredOn(warning -> warning.startsWith("a view, trigger"))
                 .hasSize(2);
+    }
+
+    /** Runs an action on a new database whose two rows got all dates but {@code ended} from the current time. */
+    private void withRows(String dateClass, ThrowingConsumer<Connection> action) throws SQLException {
+        DataSource database = database("rows.db", dateClass);
+        try (SessionFactory factory = factory(database, false);
+                Connection connection = database.getConnection()) {
+            if (run(connection, "select id from Job").equals("[]")) {
+                factory.inTransaction(session -> {
+                    persist(session, 1);
+                    persist(session, 2);
+                    run(session, "update Job set began = current_timestamp");
+                });
+            }
+            action.accept(connection);
+        }
+    }
+
+    @Test
+    void keepsConvertingColumnWithBothFormsAfterRestart() throws SQLException {
+        withRows("integer", connection -> run(connection, "update Job set seen = current_timestamp where id = 1"));
+
+        withRows(
+                "integer",
+                connection -> assertThat(run(connection, "delete from Job where seen < date('now', '-1 day')"))
+                        .isEqualTo("changed 0"));
+    }
+
+    @Test
+    void warnsIfTriggerUsesColumnWithNumbersAsText() throws SQLException {
+        withRows(
+                "integer",
+                connection -> run(
+                        connection,
+                        "create trigger expiry after update on Job begin delete from Job where created < date('now'); end"));
+        withRows("integer", connection -> {});
+
+        assertThat(warnings).anyMatch(warning -> warning.contains("trigger or constraint uses column job.created"));
+    }
+
+    @Test
+    void convertsEachStatementOfScriptExceptDefinitions() throws SQLException {
+        String old = " from Job where created < date('now', '-1 day')";
+        List<String> definitions = List.of(
+                "CREATE VIEW a AS SELECT id" + old,
+                "CREATE TRIGGER b AFTER INSERT ON Job BEGIN SELECT CASE 1 WHEN 1 THEN 1 END; DELETE" + old + "; END");
+        withRows("integer", connection -> {
+            connection
+                    .createStatement()
+                    .execute(String.join(";", definitions) + "; create table archive as select id" + old + "; delete"
+                            + old);
+
+            assertThat(run(connection, "select sql from sqlite_schema")).contains(definitions);
+            assertThat(run(connection, "select count(*) n from Job union all select count(*) from archive"))
+                    .isEqualTo("[n=2, n=0]");
+        });
+    }
+
+    @Test
+    void leavesJpqlInLocalTimeWithTextClass() {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        try (SessionFactory factory = factory(database("text.db", "text"), false)) {
+            factory.inTransaction(session -> {
+                persist(session, 1);
+
+                assertThat(run(session, "delete from Job where created < current_timestamp - 1 hour"))
+                        .endsWith(" 0");
+            });
+        }
+    }
+
+    /**
+     * Compares random conditions with a database that has the same dates as text. If a condition has a date as a
+     * number, compares it with an unmapped copy of the table instead.
+     */
+    @Test
+    void convertsRandomConditionsOnlyBesideText() throws SQLException {
+        List<String> columns = List.of(
+                "began",
+                "j.began",
+                "(j.`began`)",
+                "coalesce(ended, began)",
+                "max(began, ended)",
+                "iif(id > 1, began, ended)",
+                "case id when 2 then ended else began end",
+                "(select max(began) from Job k where k.id <= j.id)",
+                "nullif(began, ended)",
+                "coalesce(ended, '9999-12-31')",
+                "ifnull(ended, current_timestamp)");
+        List<String> texts = List.of(
+                "'2020-01-02'",
+                "?1",
+                "datetime('2020-01-01', '+1 day')",
+                "current_timestamp",
+                "(select date(?1))",
+                "coalesce(?3, '2020-01-03 00:00:00')",
+                "strftime('%F', ?1) || ' 00:00:00'");
+        List<String> numbers = List.of(
+                "?2",
+                "1577923200000",
+                "coalesce(?2, current_timestamp)",
+                "unixepoch(?1) * 1000",
+                "(select ?2 union select ?1)",
+                "ifnull(?2 + 1, '2020-01-02')",
+                "abs(?2)",
+                "length(date('now'))",
+                "date('now') - 1",
+                "cast(date('now') as integer)");
+        withRows("integer", connection -> {
+            connection.createStatement().execute("""
+    insert into Job(id, created, seen) values (3, 0, 0);
+    update Job set began = 1577750400000 + id * 86400000, ended = iif(id = 2, 1578009600000, null);
+    create table as_numbers as select * from Job;
+    create table as_text as select id, datetime(began / 1000, 'unixepoch') began, datetime(ended / 1000, 'unixepoch') ended from Job""");
+            Random random = new Random(Seeds.first());
+            Function<List<String>, String> any = choices -> choices.get(random.nextInt(choices.size()));
+            for (int i = 0; i < 600; i++) {
+                boolean isText = random.nextBoolean();
+                String form = any.apply(List.of(
+                        "%1$s < %2$s",
+                        "%2$s >= %1$s",
+                        "%1$s = %2$s",
+                        "%1$s between %2$s and %3$s",
+                        "%1$s not between %3$s and %2$s",
+                        "%1$s in (%3$s, %2$s)",
+                        "not (%1$s > %2$s)"));
+                String sql = "select id from Job j where ?3 is null and "
+                        + form.formatted(any.apply(columns), any.apply(isText ? texts : numbers), any.apply(texts));
+                Object[] values = {"2020-01-02 00:00:00", 1577923200000L, null};
+
+                assertThat(run(connection, sql, values))
+                        .as(sql)
+                        .isEqualTo(run(connection, sql.replace("Job", isText ? "as_text" : "as_numbers"), values));
+            }
+        });
     }
 
     @Test
@@ -294,24 +437,13 @@ class HibernateUpgradeTest {
     select count(*) from Job where created < 9000000000000 and seen > ? and note is not '2020-01-01'
     select count(*) from Job where id > ?1 and created > ?1 and ?2 like '2021-%'
     select count(*) from Job where note is null and 'created < datetime()' > '' -- and created < date()
+    select count(*) from Job where created = datetime(created)
+    select count(*) from other o, Job j where o.created < current_timestamp
     select count(*) from other where created < current_timestamp""";
 
         assertThat(observeNew("integer", false, "create table other as select 9e12 created", statements))
                 .map(line -> line.replaceFirst(".*[= ]", ""))
-                .containsExactly("19]", "1]", "2]", "2]", "2]", "2]", "1]");
-    }
-
-    @Test
-    void storesDefinitionsUnchanged() throws SQLException {
-        DataSource database = database("view.db", "integer");
-        String view = "CREATE VIEW old AS SELECT id FROM Job WHERE created < current_timestamp";
-        try (SessionFactory unused = factory(database, false);
-                Connection connection = database.getConnection()) {
-            run(connection, view);
-
-            assertThat(run(connection, "select sql from sqlite_schema where name = 'old'"))
-                    .contains(view);
-        }
+                .containsExactly("19]", "1]", "2]", "2]", "2]", "2]", "0]", "2]", "1]");
     }
 
     @Test

@@ -1,12 +1,14 @@
 package io.quorlite.jdbc.internal.nativesql;
 
+import static io.quorlite.jdbc.internal.nativesql.SqlTerm.at;
+
 import io.quorlite.jdbc.internal.nativesql.TextUses.Reason;
 import io.quorlite.jdbc.internal.nativesql.TextUses.Use;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Results.Rows;
-import io.quorlite.jdbc.session.internal.SqlText;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -52,7 +53,7 @@ public final class NativeDates {
 
     /** Returns the selected columns that a view, trigger or other definition in the schema uses as text. */
     public Set<String> usedAsText(String definition, Predicate<String> isColumn) {
-        return uses(definition, parameter -> false, isColumn).stream()
+        return uses(SqlTerm.parse(definition, TextUses.FUNCTIONS), List.of(), isColumn).stream()
                 .map(Use::column)
                 .collect(Collectors.toSet());
     }
@@ -61,8 +62,8 @@ public final class NativeDates {
      * Returns the uses for which the stored form gives a wrong result. SQLite's functions read Julian days and the
      * driver's text, but that text is a local time.
      */
-    private List<Use> uses(String sql, IntPredicate isTextParameter, Predicate<String> isColumn) {
-        return TextUses.find(sql, isTextParameter, isColumn).stream()
+    private List<Use> uses(List<SqlTerm> statement, List<@Nullable Object[]> parameters, Predicate<String> isColumn) {
+        return TextUses.find(statement, parameters, isColumn).stream()
                 .filter(use -> switch (storage.dateClass()) {
                     case INTEGER -> true;
                     case REAL -> use.reason() != Reason.FUNCTION;
@@ -80,8 +81,7 @@ public final class NativeDates {
                         .toList();
         if (models.isEmpty()
                 || !(TextUses.mentionsDates(sql)
-                        || parameters.stream().flatMap(Arrays::stream).anyMatch(NativeDates::isDateText))
-                || SqlText.split(sql).stream().anyMatch(text -> text.verb().matches("CREATE|ALTER"))) {
+                        || parameters.stream().flatMap(Arrays::stream).anyMatch(TextUses::isDateText))) {
             return new Converted(sql, Map.of());
         }
         Function<String, @Nullable UnaryOperator<String>> conversions = column -> {
@@ -93,13 +93,21 @@ public final class NativeDates {
             }
             return null;
         };
-        IntPredicate isTextParameter = index -> index >= 0
-                && parameters.stream().allMatch(set -> index < set.length && !(set[index] instanceof Number))
-                && parameters.stream().anyMatch(set -> isDateText(set[index]));
+        List<List<SqlTerm>> statements = statementsOf(sql);
+        List<Use> uses = new ArrayList<>();
+        for (List<SqlTerm> statement : statements) {
+            if (!isDefinition(statement)) {
+                uses.addAll(models.get(0)
+                        .uses(
+                                statement,
+                                statements.size() == 1 ? parameters : List.of(),
+                                column -> conversions.apply(column) != null));
+            }
+        }
         StringBuilder converted = new StringBuilder();
         Map<String, String> originals = new HashMap<>();
         int copied = 0;
-        for (Use use : models.get(0).uses(sql, isTextParameter, column -> conversions.apply(column) != null)) {
+        for (Use use : uses) {
             String reference = sql.substring(use.start(), use.end());
             UnaryOperator<String> conversion = conversions.apply(use.column());
             if (conversion != null) {
@@ -112,8 +120,29 @@ public final class NativeDates {
         return new Converted(converted.append(sql, copied, sql.length()).toString(), originals);
     }
 
-    private static boolean isDateText(@Nullable Object value) {
-        return value instanceof String text && TextUses.DATE_TEXT.matcher(text).matches();
+    /** Splits an SQL string at its semicolons, except those in the body of a trigger. */
+    private static List<List<SqlTerm>> statementsOf(String sql) {
+        List<SqlTerm> terms = SqlTerm.parse(sql, TextUses.FUNCTIONS);
+        List<List<SqlTerm>> statements = new ArrayList<>();
+        for (int from = 0, i = 0; i <= terms.size(); i++) {
+            boolean isTrigger = at(terms, from).is("create")
+                    && (at(terms, from + 1).is("trigger") || at(terms, from + 2).is("trigger"));
+            if (i == terms.size()
+                    || (terms.get(i).is(";") && (!isTrigger || at(terms, i - 1).is("end")))) {
+                if (i > from) {
+                    statements.add(terms.subList(from, i));
+                }
+                from = i + 1;
+            }
+        }
+        return statements;
+    }
+
+    /** Returns whether the schema stores a statement's text. It does not store the query of {@code CREATE TABLE AS}. */
+    private static boolean isDefinition(List<SqlTerm> statement) {
+        boolean copiesRows = (at(statement, 1).is("table") || at(statement, 2).is("table"))
+                && statement.stream().anyMatch(term -> term.is("select"));
+        return statement.get(0).is("create", "alter") && !copiesRows;
     }
 
     /** @param originals maps each conversion in the SQL string to the column reference that it replaces */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +31,8 @@ record SqlTerm(Type type, int start, int end, String text, String qualifier, Lis
     /** The placeholder for a position before the first or after the last term. */
     static final SqlTerm NONE = new SqlTerm(Type.OPERATOR, 0, 0, "", "", List.of());
 
-    /** SQLite's own limit for the depth of an expression. */
-    private static final int DEPTH_MAX = 1000;
+    /** The depth beyond which parentheses form no group, which protects the stack. */
+    private static final int DEPTH_MAX = 100;
 
     /** Parses an SQL string. Only the given names become functions; any other name stays apart from its arguments. */
     static List<SqlTerm> parse(String sql, Set<String> functions) {
@@ -40,6 +41,18 @@ record SqlTerm(Type type, int start, int end, String text, String qualifier, Lis
 
     static SqlTerm at(List<SqlTerm> terms, int index) {
         return index < 0 || index >= terms.size() ? NONE : terms.get(index);
+    }
+
+    /** Returns this term after all terms inside it, so that a group stands directly before its alias. */
+    Stream<SqlTerm> withDescendants() {
+        Stream.Builder<SqlTerm> all = Stream.builder();
+        addWithDescendants(all);
+        return all.build();
+    }
+
+    private void addWithDescendants(Stream.Builder<SqlTerm> all) {
+        children.forEach(child -> child.addWithDescendants(all));
+        all.add(this);
     }
 
     boolean isName() {

@@ -5,11 +5,13 @@ import static io.quorlite.jdbc.internal.nativesql.SqlTerm.at;
 import io.quorlite.jdbc.internal.nativesql.SqlTerm.Type;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for the columns that an SQL string uses as a date in text form. A column alone in parentheses never
- * counts, so the Hibernate dialect's own conversions stay unchanged.
+ * The search for the columns that one statement uses as a date in text form. A use counts only if its result is the
+ * same for every stored number: the other side of a comparison is certainly text, or a date function would return null.
+ * A conversion therefore never changes an expression that works on numbers.
  */
 final class TextUses {
     /** The evidence that a statement expects text. */
@@ -34,36 +37,41 @@ final class TextUses {
     /** @param column the name as {@code table.column}, in lower case */
     record Use(int start, int end, String column, Reason reason) {}
 
-    static final Pattern DATE_TEXT = Pattern.compile("\\d{4}-[\\d%].*|\\d\\d:\\d\\d.*");
-
+    private static final Pattern DATE_TEXT = Pattern.compile("\\d{4}-[\\d%].*|20\\d\\d%|\\d\\d:\\d\\d.*");
     private static final Pattern DATE_FORMAT = Pattern.compile("%(Y-|F|H:|T|R).*");
     private static final Set<String> DATE_FUNCTIONS =
             Set.of("date", "time", "datetime", "strftime", "julianday", "unixepoch", "timediff");
-    private static final Set<String> CHOICES = Set.of("coalesce", "ifnull", "nullif", "min", "max", "iif");
-    private static final Set<String> FUNCTIONS =
-            Stream.concat(DATE_FUNCTIONS.stream(), CHOICES.stream()).collect(Collectors.toSet());
+    private static final Set<String> CHOICES = Set.of("coalesce", "ifnull", "min", "max", "iif");
 
-    private final IntPredicate isTextParameter;
+    /** The functions that the search needs as groups. */
+    static final Set<String> FUNCTIONS = Stream.of(DATE_FUNCTIONS, CHOICES, Set.of("substr", "nullif", "cast"))
+            .flatMap(Set::stream)
+            .collect(Collectors.toSet());
+
+    private final List<@Nullable Object[]> parameters;
     private final Predicate<String> isColumn;
-    private final List<SqlTerm> names = new ArrayList<>();
+    private final List<SqlTerm> allTerms;
+    private final Map<String, String> resolved = new HashMap<>();
     private final TreeMap<Integer, Use> uses = new TreeMap<>();
 
-    private TextUses(IntPredicate isTextParameter, Predicate<String> isColumn) {
-        this.isTextParameter = isTextParameter;
+    private TextUses(List<SqlTerm> statement, List<@Nullable Object[]> parameters, Predicate<String> isColumn) {
+        this.parameters = parameters;
         this.isColumn = isColumn;
+        allTerms = statement.stream()
+                .flatMap(SqlTerm::withDescendants)
+                .filter(term -> !term.is("as"))
+                .toList();
     }
 
     /**
      * Returns the uses in the order of their offsets.
      *
-     * @param isTextParameter whether the parameter with an index from 0 is a date in text form
+     * @param parameters the parameter sets of a batch; empty if the values are unknown
      * @param isColumn selects the columns by their names as {@code table.column}
      */
-    static List<Use> find(String sql, IntPredicate isTextParameter, Predicate<String> isColumn) {
-        TextUses search = new TextUses(isTextParameter, isColumn);
-        List<SqlTerm> terms = SqlTerm.parse(sql, FUNCTIONS);
-        flatten(terms).filter(term -> term.isName() && !term.is("as")).forEach(search.names::add);
-        search.visit(terms);
+    static List<Use> find(List<SqlTerm> statement, List<@Nullable Object[]> parameters, Predicate<String> isColumn) {
+        TextUses search = new TextUses(statement, parameters, isColumn);
+        search.visit(statement);
         return List.copyOf(search.uses.values());
     }
 
@@ -74,8 +82,7 @@ final class TextUses {
         for (SqlTokens tokens = new SqlTokens(sql); tokens.next(); ) {
             int start = tokens.start();
             if (sql.regionMatches(true, start, "current_", 0, "current_".length())
-                    || (sql.charAt(start) == '\''
-                            && DATE_TEXT.matcher(tokens.name()).matches())
+                    || (sql.charAt(start) == '\'' && isDateText(tokens.name()))
                     || (tokens.is('(')
                             && DATE_FUNCTIONS.contains(
                                     sql.substring(previous, previousEnd).toLowerCase(Locale.ROOT)))) {
@@ -87,28 +94,23 @@ final class TextUses {
         return false;
     }
 
-    private static Stream<SqlTerm> flatten(List<SqlTerm> terms) {
-        List<SqlTerm> all = new ArrayList<>();
-        terms.forEach(term -> flatten(term, all));
-        return all.stream();
-    }
-
-    private static void flatten(SqlTerm term, List<SqlTerm> into) {
-        into.add(term);
-        for (SqlTerm child : term.children()) {
-            flatten(child, into);
-        }
+    static boolean isDateText(@Nullable Object value) {
+        return value instanceof String text && DATE_TEXT.matcher(text).matches();
     }
 
     private void visit(List<SqlTerm> terms) {
         boolean inSetClause = false;
         for (int i = 0; i < terms.size(); i++) {
             SqlTerm term = terms.get(i);
-            inSetClause = term.is("set") || (inSetClause && !term.is("where", "from", "returning", ";"));
+            inSetClause = term.is("set") || (inSetClause && !term.is("where", "from", "returning"));
             boolean assigns =
                     inSetClause && term.is("=", "==") && at(terms, i - 2).is("set", ",");
-            if (term.is("<", "<=", ">", ">=", "=", "==", "<>", "!=", "is", "like", "glob", "between", "in")
-                    && !assigns) {
+            if (assigns) {
+                continue;
+            }
+            if (testsForText(terms, i)) {
+                i++;
+            } else if (term.is("<", "<=", ">", ">=", "=", "==", "<>", "!=", "is", "like", "glob", "between", "in")) {
                 visitComparison(terms, i);
             } else if (term.type() == Type.GROUP) {
                 visit(term.children());
@@ -119,30 +121,49 @@ final class TextUses {
         }
     }
 
+    /** Returns whether an operator belongs to the idiom {@code x = datetime(x)}, which selects the rows with text. */
+    private static boolean testsForText(List<SqlTerm> terms, int operator) {
+        SqlTerm call = at(terms, operator + 1);
+        return terms.get(operator).is("=", "==", "is", "<>", "!=")
+                && call.isGroup("date", "time", "datetime")
+                && call.children().size() == 1
+                && at(terms, operator - 1).isName()
+                && at(terms, operator - 1).text().equals(call.children().get(0).text())
+                && at(terms, operator - 1)
+                        .qualifier()
+                        .equals(call.children().get(0).qualifier());
+    }
+
     private void visitComparison(List<SqlTerm> terms, int operator) {
-        List<SqlTerm> sides = new ArrayList<>();
-        int left = at(terms, operator - 1).is("not") ? operator - 2 : operator - 1;
-        int right = operator + 1;
-        while (at(terms, right).is("not", "distinct", "from")) {
-            right++;
+        List<SqlTerm> left = new ArrayList<>();
+        addValues(terms, at(terms, operator - 1).is("not") ? operator - 2 : operator - 1, left);
+        int next = operator + 1;
+        while (at(terms, next).is("not", "distinct", "from")) {
+            next++;
         }
-        addValues(terms, left, sides);
-        List<SqlTerm> list = at(terms, right).children();
+        List<SqlTerm> right = new ArrayList<>();
+        List<SqlTerm> list = at(terms, next).children();
         if (terms.get(operator).is("in") && !at(list, 0).is("select")) {
-            arguments(list).forEach(item -> addValues(item, 0, sides));
+            arguments(list).forEach(item -> addValues(item, 0, right));
         } else {
-            addValues(terms, right, sides);
+            addValues(terms, next, right);
         }
         if (terms.get(operator).is("between")) {
-            while (right < terms.size() && !terms.get(right).is("and")) {
-                right++;
+            while (next < terms.size() && !terms.get(next).is("and")) {
+                next++;
             }
-            addValues(terms, right + 1, sides);
+            addValues(terms, next + 1, right);
         }
-        List<SqlTerm> texts = sides.stream().filter(this::isDateText).toList();
-        if (!texts.isEmpty()) {
-            Reason reason = texts.stream().allMatch(TextUses::isUtcNow) ? Reason.NOW : Reason.TEXT;
-            sides.forEach(side -> add(side, reason));
+        addIfBesideText(left, right);
+        addIfBesideText(right, left);
+    }
+
+    private void addIfBesideText(List<SqlTerm> side, List<SqlTerm> other) {
+        List<SqlTerm> values =
+                other.stream().filter(value -> !isBound(value, Objects::isNull)).toList();
+        if (!values.isEmpty() && values.stream().allMatch(this::yieldsDateText)) {
+            Reason reason = values.stream().allMatch(TextUses::isUtcNow) ? Reason.NOW : Reason.TEXT;
+            side.forEach(value -> add(value, reason));
         }
     }
 
@@ -150,51 +171,66 @@ final class TextUses {
         List<List<SqlTerm>> arguments = arguments(call.children());
         int first = call.isGroup("strftime") ? 1 : 0;
         int end = Math.min(arguments.size(), first + (call.isGroup("timediff") ? 2 : 1));
-        // A modifier for numbers must come first. A parameter in that place may be such a modifier.
-        SqlTerm modifier = end < arguments.size() ? at(arguments.get(end), 0) : SqlTerm.NONE;
-        if (modifier.text().matches("(?i)unixepoch|julianday|auto") || modifier.type() == Type.PARAMETER) {
+        Predicate<@Nullable Object> readsText = value -> !String.valueOf(value).matches("(?i)unixepoch|julianday|auto");
+        SqlTerm modifier = end < arguments.size() ? at(arguments.get(end), 0) : SqlTerm.NONE; // those must come first
+        if (modifier.type() == Type.PARAMETER ? !isBound(modifier, readsText) : !readsText.test(modifier.text())) {
             return;
         }
         List<SqlTerm> values = new ArrayList<>();
         for (int i = first; i < end; i++) {
-            addValues(arguments.get(i), 0, values);
+            // The Hibernate dialect has its operands in parentheses, and converts them itself.
+            if (!at(arguments.get(i), 0).isGroup("")
+                    || at(at(arguments.get(i), 0).children(), 0).is("select")) {
+                addValues(arguments.get(i), 0, values);
+            }
         }
         values.forEach(value -> add(value, Reason.FUNCTION));
     }
 
-    /** Adds the terms whose value an operand may return unchanged. */
+    /** Adds the terms whose value an operand may return. Adds {@link SqlTerm#NONE} for a computed value. */
     private static void addValues(List<SqlTerm> terms, int index, List<SqlTerm> values) {
-        SqlTerm term = at(terms, index);
-        List<SqlTerm> inner = term.children();
-        for (SqlTerm neighbour : List.of(at(terms, index - 1), at(terms, index + 1))) {
-            if (neighbour.is("+", "-", "*", "/", "%", "&", "|", "<<", ">>", "->")
-                    || (neighbour.is("||") && term.isName() && !isUtcNow(term))) {
-                return;
-            }
+        int first = index; // the first part of a concatenation decides whether the result is a date
+        int last = index;
+        while (at(terms, first - 1).is("||")) {
+            first -= 2;
         }
-        if (term.type() != Type.GROUP || DATE_FUNCTIONS.contains(term.text())) {
+        while (at(terms, last + 1).is("||")) {
+            last += 2;
+        }
+        SqlTerm term = at(terms, first);
+        List<SqlTerm> inner = term.children();
+        if (index < 0
+                || Stream.of(at(terms, first - 1), at(terms, last + 1))
+                        .anyMatch(neighbour -> neighbour.is("+", "-", "*", "/", "%", "&", "|", "<<", ">>", "->"))) {
+            values.add(SqlTerm.NONE);
+        } else if (term.type() != Type.GROUP || DATE_FUNCTIONS.contains(term.text())) {
             values.add(term);
         } else if (CHOICES.contains(term.text())) {
             arguments(inner).stream()
                     .skip(term.isGroup("iif") ? 1 : 0)
-                    .filter(argument -> argument.size() == 1)
-                    .forEach(argument -> addValues(argument, 0, values));
+                    .forEach(argument -> addValues(argument, argument.size() == 1 ? 0 : -1, values));
         } else if (term.isGroup("case")) {
             for (int i = 1; i < inner.size(); i++) {
-                if (inner.get(i - 1).is("then", "else") && at(inner, i + 1).is("when", "else", "")) {
-                    addValues(inner, i, values);
+                if (inner.get(i - 1).is("then", "else")) {
+                    addValues(inner, at(inner, i + 1).is("when", "else", "") ? i : -1, values);
                 }
             }
-        } else if (at(inner, 0).is("select")) {
-            addValues(inner, at(inner, 1).is("distinct") ? 2 : 1, values);
-        } else if (inner.size() == 1 && !inner.get(0).isName() && !followsFunctionName(terms, index)) {
+        } else if (term.isGroup("substr", "nullif")
+                || (term.isGroup("cast") && at(inner, 2).is("text"))) {
             addValues(inner, 0, values);
+        } else if (at(inner, 0).is("select") && !followsFunctionName(terms, first)) {
+            int value = at(inner, 1).is("distinct") ? 2 : 1;
+            boolean isCompound = inner.stream().anyMatch(word -> word.is("union"));
+            addValues(inner, !isCompound && at(inner, value + 1).is("from", "as", "") ? value : -1, values);
+        } else {
+            addValues(inner, inner.size() == 1 && !followsFunctionName(terms, first) ? 0 : -1, values);
         }
     }
 
     private static boolean followsFunctionName(List<SqlTerm> terms, int index) {
         SqlTerm before = at(terms, index - 1);
-        return before.isName() && !before.is("where", "and", "or", "not", "on", "when", "having", "between");
+        return before.isName()
+                && !before.is("select", "where", "and", "or", "not", "on", "when", "having", "between", "in");
     }
 
     private static List<List<SqlTerm>> arguments(List<SqlTerm> terms) {
@@ -208,10 +244,18 @@ final class TextUses {
         return arguments;
     }
 
-    private boolean isDateText(SqlTerm term) {
+    /** Returns whether a term is a parameter whose value meets a condition in every set. */
+    private boolean isBound(SqlTerm term, Predicate<@Nullable Object> condition) {
+        int index = term.type() == Type.PARAMETER ? Integer.parseInt(term.text()) : -1;
+        return index >= 0
+                && !parameters.isEmpty()
+                && parameters.stream().allMatch(set -> index < set.length && condition.test(set[index]));
+    }
+
+    private boolean yieldsDateText(SqlTerm term) {
         return switch (term.type()) {
-            case STRING -> DATE_TEXT.matcher(term.text()).matches();
-            case PARAMETER -> isTextParameter.test(Integer.parseInt(term.text()));
+            case STRING -> isDateText(term.text());
+            case PARAMETER -> isBound(term, value -> value == null || isDateText(value));
             case GROUP ->
                 term.isGroup("date", "time", "datetime")
                         || (term.isGroup("strftime")
@@ -222,11 +266,12 @@ final class TextUses {
         };
     }
 
+    /** Returns false for the Hibernate dialect's current time, which is a local time that it computes from an epoch. */
     private static boolean isUtcNow(SqlTerm term) {
-        return flatten(List.of(term))
+        return term.withDescendants()
                         .anyMatch(part ->
                                 isString(part, "now") || part.is("current_timestamp", "current_date", "current_time"))
-                && flatten(List.of(term)).noneMatch(part -> isString(part, "localtime"));
+                && term.withDescendants().noneMatch(part -> isString(part, "localtime") || isString(part, "unixepoch"));
     }
 
     private static boolean isString(SqlTerm term, String text) {
@@ -234,26 +279,32 @@ final class TextUses {
     }
 
     private void add(SqlTerm term, Reason reason) {
-        String column = term.isName() ? resolve(term) : null;
-        if (column != null) {
+        String column = term.isName()
+                ? resolved.computeIfAbsent(term.qualifier() + "." + term.text(), key -> resolve(term))
+                : "";
+        if (!column.isEmpty()) {
             uses.put(term.start(), new Use(term.start(), term.end(), column, reason));
         }
     }
 
-    /** Returns a selected column of a table that the statement names, and prefers the table of the qualifier. */
-    private @Nullable String resolve(SqlTerm reference) {
-        String found = null;
-        for (int i = 0; i < names.size(); i++) {
-            String table = names.get(i).text();
-            String column = table + "." + reference.text();
-            if (isColumn.test(column)) {
-                if (reference.qualifier().equals(table)
-                        || reference.qualifier().equals(at(names, i + 1).text())) {
+    /** Returns the selected column that a reference names, or an empty string. */
+    private String resolve(SqlTerm reference) {
+        String qualifier = reference.qualifier();
+        boolean hasAnyTable = qualifier.matches("|new|old|excluded");
+        String ofAnyTable = "";
+        for (int i = 0; i < allTerms.size(); i++) {
+            SqlTerm table = allTerms.get(i);
+            boolean hasAlias =
+                    at(allTerms, i + 1).isName() && at(allTerms, i + 1).text().equals(qualifier);
+            String column = table.text() + "." + reference.text();
+            if (table.isName() && isColumn.test(column)) {
+                if (hasAlias || table.text().equals(qualifier)) {
                     return column;
                 }
-                found = found == null ? column : found;
+                ofAnyTable = ofAnyTable.isEmpty() ? column : ofAnyTable;
             }
+            hasAnyTable |= hasAlias && table.type() == Type.GROUP; // a subquery
         }
-        return found;
+        return hasAnyTable ? ofAnyTable : "";
     }
 }

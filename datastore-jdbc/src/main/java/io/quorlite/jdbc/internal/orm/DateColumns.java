@@ -39,6 +39,7 @@ final class DateColumns {
     private final Set<String> mapped = ConcurrentHashMap.newKeySet();
     private final Map<String, UnaryOperator<String>> conversions = new ConcurrentHashMap<>();
     private final Set<String> withCurrentTime = ConcurrentHashMap.newKeySet();
+    private final Set<String> withDriversForm = ConcurrentHashMap.newKeySet();
     private final Set<String> withText = ConcurrentHashMap.newKeySet();
     private final Set<String> mixed = ConcurrentHashMap.newKeySet();
 
@@ -55,11 +56,13 @@ final class DateColumns {
     }
 
     /**
-     * Returns the conversion of a column for native SQL, or null. With {@code date_class=text}, native SQL may rely on
-     * the driver's local times, unless the column gets the current time.
+     * Returns the conversion of a column for native SQL, or null. A column with only text keeps its index. With
+     * {@code date_class=text}, native SQL may rely on the driver's local times, unless the column gets the current
+     * time.
      */
     private @Nullable UnaryOperator<String> conversionOf(String name) {
-        return withText.contains(name) || !(storage.isNumeric() || withCurrentTime.contains(name))
+        return (withText.contains(name) && !withDriversForm.contains(name))
+                        || !(storage.isNumeric() || withCurrentTime.contains(name))
                 ? null
                 : conversions.get(name);
     }
@@ -89,8 +92,8 @@ final class DateColumns {
         withCurrentTime.add(name);
         if (DateExpressions.recognizesUtcText(storage) && known.add(name)) {
             MappingCheck.warn("column " + name + " gets the current time as date_class=" + storage.dateClass()
-                    + ", but release 0.5 wrote text in UTC; if a program reads the column as a string or without"
-                    + " Hibernate in its JVM, use date_class=iso as docs/guides/spring.md describes");
+                    + ", but release 0.5 wrote text in UTC; if SQL relies on that text in a way that the driver cannot convert,"
+                    + " use date_class=iso as docs/guides/spring.md describes");
         }
         return withText.contains(name);
     }
@@ -122,10 +125,12 @@ final class DateColumns {
         try (PreparedStatement query = connection.prepareStatement("SELECT sql FROM sqlite_schema WHERE sql > ''")) {
             for (ResultSet definitions = query.executeQuery(); definitions.next(); ) {
                 for (String name : nativeDates.usedAsText(definitions.getString(1), conversions::containsKey)) {
-                    if (known.add(name)) {
-                        MappingCheck.warn("the schema uses column " + name
-                                + " as text, which does not match date_class=" + storage.dateClass()
+                    if (!withText.contains(name) || withDriversForm.contains(name)) {
+                        MappingCheck.warn("a view, trigger or constraint uses column " + name
+                                + " as text, so it is wrong for" + " values in date_class=" + storage.dateClass()
                                 + "; use date_class=iso as docs/guides/spring.md describes");
+                    }
+                    if (known.add(name)) {
                         withText.add(name);
                         mixed.add(name);
                     }
@@ -141,16 +146,20 @@ final class DateColumns {
                 : DateExpressions.recognizesUtcText(storage)
                         ? "v < '' OR v IN (datetime(v), date(v), time(v))"
                         : "v < ''";
+        boolean hasMismatch = false;
         for (String order : List.of("", "ORDER BY rowid DESC")) {
-            try (PreparedStatement query =
-                    connection.prepareStatement("SELECT count(v), max(%s) FROM (SELECT `%s` v FROM `%s` %s LIMIT 5000)"
+            try (PreparedStatement query = connection.prepareStatement(
+                    "SELECT count(v), max(%1$s), min(%1$s) FROM (SELECT `%2$s` v FROM `%3$s` %4$s LIMIT 5000)"
                             .formatted(mismatch, column, table, order))) {
                 ResultSet found = query.executeQuery();
                 if (found.next() && found.getLong(1) > 0) {
                     known.add(name(table, column));
-                    if (found.getBoolean(2)) {
+                    if (!found.getBoolean(3)) {
+                        withDriversForm.add(name(table, column));
+                    }
+                    if (found.getBoolean(2) && !hasMismatch) {
+                        hasMismatch = true;
                         foundMismatch(table, column);
-                        return;
                     }
                 }
             } catch (SQLSyntaxErrorException missing) {

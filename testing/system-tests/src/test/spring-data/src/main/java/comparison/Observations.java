@@ -162,6 +162,12 @@ final class Observations {
                         entities.createNativeQuery("update item set expires = '2001-01-01 00:00:00' where id = 6")
                                 .executeUpdate(),
                         query("where expires < current_timestamp")));
+        observe(
+                "native comparison with the current time",
+                () -> beans.getBean(JdbcTemplate.class)
+                        .queryForList(
+                                "select name from item where expires < current_timestamp and id not in (4, 5) order by id",
+                                String.class));
         observe("[Decimals] scale", () -> find(2).price.scale());
         observe("[Decimals] digits", () -> save(new Item("new", 7, "12345678901234567.89", WINTER)).price);
         observe(
