@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -92,12 +93,12 @@ class HibernateUpgradeTest {
     select count(*) from Job group by note having min(seen) > strftime('%Y-%m-%d %H:%M', 'now', '-1 hour')
     update Job set note = created < datetime('now', '-1 hour'), ended = current_timestamp returning note, typeof(ended)
     delete from Job where substr(created, 1, 10) < date('now', '-30 days') or cast(seen as text) < date('now', '-1 day')
+    with r as (select * from Job) select id from r where r.created < datetime('now', '-30 days')
+    delete from Job where created < case when id > 0 then datetime('now', '-30 days') else null end
+    update Job set note = note is distinct from 'x', seen = current_timestamp where id = 1
     delete from Job where (created) < datetime('now', '-30 days')
     select x.id from (select * from Job) x where x.created > datetime('now', '-30 days')
-    select id from Job where id in (select id from Job where seen > datetime('now', '-1 hour'))""";
-
-    /** Native SQL that differs by the zone's offset with {@code date_class=text}, which stores local times. */
-    private static final String NATIVE_ON_NUMBERS = """
+    select id from Job where id in (select id from Job where seen > datetime('now', '-1 hour'))
     delete from Job where created < '2021-01-01'
     select id from Job where created not like '2017%' and id > ? and seen >= ? || ''
     delete from Job where id > ? and ? > began
@@ -266,13 +267,12 @@ class HibernateUpgradeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTC, integer", "America/New_York, integer", "Asia/Tokyo, real", "America/New_York, text"})
+    @CsvSource({"UTC, integer", "America/New_York, integer", "Asia/Tokyo, real"})
     void keepsResultsOfNativeSqlOnNewDatabase(String zone, String dateClass) throws SQLException {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
-        String statements = NATIVE + (dateClass.equals("text") ? "" : "\n" + NATIVE_ON_NUMBERS);
 
-        assertThat(observeNew(dateClass, false, "select 1", statements))
-                .containsExactlyElementsOf(observeNew(dateClass, true, "select 1", statements));
+        assertThat(observeNew(dateClass, false, "select 1", NATIVE))
+                .containsExactlyElementsOf(observeNew(dateClass, true, "select 1", NATIVE));
     }
 
     @Test
@@ -346,6 +346,35 @@ class HibernateUpgradeTest {
             assertThat(run(connection, "select sql from sqlite_schema")).contains(definitions);
             assertThat(run(connection, "select count(*) n from Job union all select count(*) from archive"))
                     .isEqualTo("[n=2, n=0]");
+        });
+    }
+
+    @Test
+    void leavesConflictTargetUnchanged() throws SQLException {
+        withRows("integer", connection -> {
+            run(connection, "create unique index daily on Job(note, date(began))");
+
+            assertThat(
+                            run(
+                                    connection,
+                                    "insert into Job(id, created, seen) values (3, 0, 0) on conflict(note, date(began)) do nothing"))
+                    .isEqualTo("changed 1");
+        });
+    }
+
+    @Test
+    void convertsNumbersInColumnThatViewUsesAsText() throws SQLException {
+        DataSource database = database("rows.db", "integer");
+        factory(database, true).close();
+        try (Connection connection = database.getConnection()) {
+            run(connection, "create view daily as select date(ended) from Job");
+        }
+
+        withRows("integer", connection -> {
+            run(connection, "update Job set ended = ?", new Timestamp(System.currentTimeMillis()));
+
+            assertThat(run(connection, "delete from Job where ended < date('now', '-1 day')"))
+                    .isEqualTo("changed 0");
         });
     }
 
@@ -430,6 +459,7 @@ class HibernateUpgradeTest {
 
     @Test
     void leavesNativeSqlForNumbersUnchanged() throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("America/New_York"));
         String statements = """
     select length(datetime(created / 1000, 'unixepoch')) from Job where id = 1
     select datetime(created, 'unixepoch') is null from Job where id = 1
@@ -438,12 +468,15 @@ class HibernateUpgradeTest {
     select count(*) from Job where id > ?1 and created > ?1 and ?2 like '2021-%'
     select count(*) from Job where note is null and 'created < datetime()' > '' -- and created < date()
     select count(*) from Job where created = datetime(created)
+    select count(*) from Job where coalesce(unixepoch(due) * 1000, due) = due and datetime(began) is null
+    select count(*) from Job where coalesce(date(began), date(began / 1000, 'unixepoch', '+1 day')) > date(began)
+    select date(created) from (select 2458849.5 + id * 0 created from Job) limit 1
     select count(*) from other o, Job j where o.created < current_timestamp
     select count(*) from other where created < current_timestamp""";
 
         assertThat(observeNew("integer", false, "create table other as select 9e12 created", statements))
                 .map(line -> line.replaceFirst(".*[= ]", ""))
-                .containsExactly("19]", "1]", "2]", "2]", "2]", "2]", "0]", "2]", "1]");
+                .containsExactly("19]", "1]", "2]", "2]", "2]", "2]", "0]", "2]", "2]", "2020-01-01]", "2]", "1]");
     }
 
     @Test

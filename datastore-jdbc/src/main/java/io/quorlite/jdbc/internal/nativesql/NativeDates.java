@@ -2,7 +2,6 @@ package io.quorlite.jdbc.internal.nativesql;
 
 import static io.quorlite.jdbc.internal.nativesql.SqlTerm.at;
 
-import io.quorlite.jdbc.internal.nativesql.TextUses.Reason;
 import io.quorlite.jdbc.internal.nativesql.TextUses.Use;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import io.quorlite.jdbc.session.Column;
@@ -58,17 +57,10 @@ public final class NativeDates {
                 .collect(Collectors.toSet());
     }
 
-    /**
-     * Returns the uses for which the stored form gives a wrong result. SQLite's functions read Julian days and the
-     * driver's text, but that text is a local time.
-     */
+    /** Returns the uses for which a number gives a wrong result. SQLite's date functions read Julian days. */
     private List<Use> uses(List<SqlTerm> statement, List<@Nullable Object[]> parameters, Predicate<String> isColumn) {
         return TextUses.find(statement, parameters, isColumn).stream()
-                .filter(use -> switch (storage.dateClass()) {
-                    case INTEGER -> true;
-                    case REAL -> use.reason() != Reason.FUNCTION;
-                    case TEXT, ISO -> use.reason() == Reason.NOW;
-                })
+                .filter(use -> use.isCompared() || storage.dateClass() == DateStorage.DateClass.INTEGER)
                 .toList();
     }
 

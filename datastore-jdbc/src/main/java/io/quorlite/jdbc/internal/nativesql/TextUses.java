@@ -21,21 +21,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The search for the columns that one statement uses as a date in text form. A use counts only if its result is the
  * same for every stored number: the other side of a comparison is certainly text, or a date function would return null.
- * A conversion therefore never changes an expression that works on numbers.
+ * The idioms that rely on that result to tell numbers from text do not count. The search is incomplete, because it
+ * follows no alias and knows no other column's values.
  */
 final class TextUses {
-    /** The evidence that a statement expects text. */
-    enum Reason {
-        /** The column is compared with the current date or time in UTC. */
-        NOW,
-        /** The column is compared with another date in text form. */
-        TEXT,
-        /** One of SQLite's date functions reads the column, without a modifier for numbers. */
-        FUNCTION
-    }
-
-    /** @param column the name as {@code table.column}, in lower case */
-    record Use(int start, int end, String column, Reason reason) {}
+    /**
+     * @param column the name as {@code table.column}, in lower case
+     * @param isCompared true for a side of a comparison, false for the argument of a date function
+     */
+    record Use(int start, int end, String column, boolean isCompared) {}
 
     private static final Pattern DATE_TEXT = Pattern.compile("\\d{4}-[\\d%].*|20\\d\\d%|\\d\\d:\\d\\d.*");
     private static final Pattern DATE_FORMAT = Pattern.compile("%(Y-|F|H:|T|R).*");
@@ -44,7 +38,8 @@ final class TextUses {
     private static final Set<String> CHOICES = Set.of("coalesce", "ifnull", "min", "max", "iif");
 
     /** The functions that the search needs as groups. */
-    static final Set<String> FUNCTIONS = Stream.of(DATE_FUNCTIONS, CHOICES, Set.of("substr", "nullif", "cast"))
+    static final Set<String> FUNCTIONS = Stream.of(
+                    DATE_FUNCTIONS, CHOICES, Set.of("substr", "substring", "nullif", "cast"))
             .flatMap(Set::stream)
             .collect(Collectors.toSet());
 
@@ -100,12 +95,16 @@ final class TextUses {
 
     private void visit(List<SqlTerm> terms) {
         boolean inSetClause = false;
+        boolean inConflictTarget = false; // must match the definition of an index
         for (int i = 0; i < terms.size(); i++) {
             SqlTerm term = terms.get(i);
-            inSetClause = term.is("set") || (inSetClause && !term.is("where", "from", "returning"));
-            boolean assigns =
-                    inSetClause && term.is("=", "==") && at(terms, i - 2).is("set", ",");
-            if (assigns) {
+            boolean endsSetClause =
+                    term.is("where", "from", "returning") && !at(terms, i - 1).is("distinct");
+            inSetClause = term.is("set") || (inSetClause && !endsSetClause);
+            inConflictTarget =
+                    (term.is("conflict") && at(terms, i - 1).is("on")) || (inConflictTarget && !term.is("do"));
+            if (inConflictTarget
+                    || (inSetClause && term.is("=", "==") && at(terms, i - 2).is("set", ","))) {
                 continue;
             }
             if (testsForText(terms, i)) {
@@ -114,11 +113,33 @@ final class TextUses {
                 visitComparison(terms, i);
             } else if (term.type() == Type.GROUP) {
                 visit(term.children());
-                if (DATE_FUNCTIONS.contains(term.text())) {
+                if (term.isGroup("coalesce", "ifnull")) {
+                    keepFallbacks(term);
+                } else if (DATE_FUNCTIONS.contains(term.text()) && !isTestedForNull(terms, i)) {
                     visitDateFunction(term);
                 }
             }
         }
+    }
+
+    private static boolean isTestedForNull(List<SqlTerm> terms, int index) {
+        SqlTerm next = at(terms, index + 1);
+        return next.is("isnull", "notnull")
+                || (next.is("is", "not")
+                        && at(terms, index + (at(terms, index + 2).is("not") ? 3 : 2))
+                                .is("null"));
+    }
+
+    /** Drops the uses in the idiom {@code coalesce(unixepoch(x), x)}, in which a later argument handles the numbers. */
+    private void keepFallbacks(SqlTerm call) {
+        uses.subMap(call.start(), call.end())
+                .values()
+                .removeIf(use -> !use.isCompared()
+                        && call.withDescendants()
+                                .anyMatch(later -> later.isName()
+                                        && later.start() > use.start()
+                                        && !uses.containsKey(later.start())
+                                        && use.column().endsWith("." + later.text())));
     }
 
     /** Returns whether an operator belongs to the idiom {@code x = datetime(x)}, which selects the rows with text. */
@@ -159,11 +180,11 @@ final class TextUses {
     }
 
     private void addIfBesideText(List<SqlTerm> side, List<SqlTerm> other) {
-        List<SqlTerm> values =
-                other.stream().filter(value -> !isBound(value, Objects::isNull)).toList();
+        List<SqlTerm> values = other.stream()
+                .filter(value -> !value.is("null") && !isBound(value, Objects::isNull))
+                .toList();
         if (!values.isEmpty() && values.stream().allMatch(this::yieldsDateText)) {
-            Reason reason = values.stream().allMatch(TextUses::isUtcNow) ? Reason.NOW : Reason.TEXT;
-            side.forEach(value -> add(value, reason));
+            side.forEach(value -> add(value, true));
         }
     }
 
@@ -184,7 +205,7 @@ final class TextUses {
                 addValues(arguments.get(i), 0, values);
             }
         }
-        values.forEach(value -> add(value, Reason.FUNCTION));
+        values.forEach(value -> add(value, false));
     }
 
     /** Adds the terms whose value an operand may return. Adds {@link SqlTerm#NONE} for a computed value. */
@@ -215,8 +236,8 @@ final class TextUses {
                     addValues(inner, at(inner, i + 1).is("when", "else", "") ? i : -1, values);
                 }
             }
-        } else if (term.isGroup("substr", "nullif")
-                || (term.isGroup("cast") && at(inner, 2).is("text"))) {
+        } else if (term.isGroup("substr", "substring", "nullif")
+                || (term.isGroup("cast") && at(inner, 2).is("text", "varchar"))) {
             addValues(inner, 0, values);
         } else if (at(inner, 0).is("select") && !followsFunctionName(terms, first)) {
             int value = at(inner, 1).is("distinct") ? 2 : 1;
@@ -230,7 +251,8 @@ final class TextUses {
     private static boolean followsFunctionName(List<SqlTerm> terms, int index) {
         SqlTerm before = at(terms, index - 1);
         return before.isName()
-                && !before.is("select", "where", "and", "or", "not", "on", "when", "having", "between", "in");
+                && !before.is(
+                        "select", "where", "and", "or", "not", "on", "when", "then", "else", "having", "between", "in");
     }
 
     private static List<List<SqlTerm>> arguments(List<SqlTerm> terms) {
@@ -262,28 +284,16 @@ final class TextUses {
                                 && DATE_FORMAT
                                         .matcher(at(term.children(), 0).text())
                                         .matches());
-            default -> isUtcNow(term);
+            default -> term.is("current_timestamp", "current_date", "current_time");
         };
     }
 
-    /** Returns false for the Hibernate dialect's current time, which is a local time that it computes from an epoch. */
-    private static boolean isUtcNow(SqlTerm term) {
-        return term.withDescendants()
-                        .anyMatch(part ->
-                                isString(part, "now") || part.is("current_timestamp", "current_date", "current_time"))
-                && term.withDescendants().noneMatch(part -> isString(part, "localtime") || isString(part, "unixepoch"));
-    }
-
-    private static boolean isString(SqlTerm term, String text) {
-        return term.type() == Type.STRING && term.text().equalsIgnoreCase(text);
-    }
-
-    private void add(SqlTerm term, Reason reason) {
+    private void add(SqlTerm term, boolean isCompared) {
         String column = term.isName()
                 ? resolved.computeIfAbsent(term.qualifier() + "." + term.text(), key -> resolve(term))
                 : "";
         if (!column.isEmpty()) {
-            uses.put(term.start(), new Use(term.start(), term.end(), column, reason));
+            uses.put(term.start(), new Use(term.start(), term.end(), column, isCompared));
         }
     }
 
@@ -304,6 +314,9 @@ final class TextUses {
                 ofAnyTable = ofAnyTable.isEmpty() ? column : ofAnyTable;
             }
             hasAnyTable |= hasAlias && table.type() == Type.GROUP; // a subquery
+            hasAnyTable |= table.isName()
+                    && table.text().equals(qualifier)
+                    && at(allTerms, i + 1).is("select"); // a CTE
         }
         return hasAnyTable ? ofAnyTable : "";
     }

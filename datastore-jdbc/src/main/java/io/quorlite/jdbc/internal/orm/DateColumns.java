@@ -8,6 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.hibernate.HibernateException;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Table;
@@ -38,7 +38,6 @@ final class DateColumns {
     private final NativeDates nativeDates;
     private final Set<String> mapped = ConcurrentHashMap.newKeySet();
     private final Map<String, UnaryOperator<String>> conversions = new ConcurrentHashMap<>();
-    private final Set<String> withCurrentTime = ConcurrentHashMap.newKeySet();
     private final Set<String> withDriversForm = ConcurrentHashMap.newKeySet();
     private final Set<String> withText = ConcurrentHashMap.newKeySet();
     private final Set<String> mixed = ConcurrentHashMap.newKeySet();
@@ -55,16 +54,9 @@ final class DateColumns {
         return nativeDates;
     }
 
-    /**
-     * Returns the conversion of a column for native SQL, or null. A column with only text keeps its index. With
-     * {@code date_class=text}, native SQL may rely on the driver's local times, unless the column gets the current
-     * time.
-     */
+    /** Returns the conversion of a column for native SQL, or null. A column with only text keeps its index. */
     private @Nullable UnaryOperator<String> conversionOf(String name) {
-        return (withText.contains(name) && !withDriversForm.contains(name))
-                        || !(storage.isNumeric() || withCurrentTime.contains(name))
-                ? null
-                : conversions.get(name);
+        return withText.contains(name) && !withDriversForm.contains(name) ? null : conversions.get(name);
     }
 
     static String name(String table, String column) {
@@ -89,7 +81,6 @@ final class DateColumns {
         if (!mapped.contains(name) && target.startsWith(TEMPORARY)) { // the column is in another table of the entity
             return withText.stream().anyMatch(column -> column.endsWith(name.substring(name.indexOf('.'))));
         }
-        withCurrentTime.add(name);
         if (DateExpressions.recognizesUtcText(storage) && known.add(name)) {
             MappingCheck.warn("column " + name + " gets the current time as date_class=" + storage.dateClass()
                     + ", but release 0.5 wrote text in UTC; if SQL relies on that text in a way that the driver cannot convert,"
@@ -99,10 +90,9 @@ final class DateColumns {
     }
 
     /** Samples the columns for values of another {@code date_class}. SQLite sorts every number before every text. */
-    void sample(Connection connection, SessionFactoryImplementor factory, Collection<Table> tables)
-            throws SQLException {
-        DateExpressions dates = new DateExpressions(
-                storage, DateExpressions.localZoneOf(factory, storage), Object::toString, false, () -> false);
+    void sample(Connection connection, Collection<Table> tables) throws SQLException {
+        DateExpressions dates =
+                new DateExpressions(storage, ZoneId.systemDefault(), Object::toString, false, () -> false);
         for (Table table : tables) {
             for (Column column : table.getColumns()) {
                 Kind kind = table.isPhysicalTable() && column.getValue() instanceof BasicValue value
@@ -111,7 +101,7 @@ final class DateColumns {
                 if (kind != null) {
                     sample(connection, table.getName(), column.getName());
                 }
-                if (kind != null && kind != Kind.UTC_TIME && DateExpressions.recognizesUtcText(storage)) {
+                if (kind != null && kind != Kind.UTC_TIME && storage.isNumeric()) {
                     conversions.put(
                             name(table.getName(), column.getName()), reference -> dates.asNativeText(kind, reference));
                 }
@@ -131,6 +121,7 @@ final class DateColumns {
                                 + "; use date_class=iso as docs/guides/spring.md describes");
                     }
                     if (known.add(name)) {
+                        withDriversForm.add(name); // the entities may still write numbers
                         withText.add(name);
                         mixed.add(name);
                     }

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
@@ -65,12 +64,6 @@ record DateExpressions(
                 default -> null;
             };
         }
-    }
-
-    /** Returns the zone in which Hibernate and the driver store times without an offset. */
-    static ZoneId localZoneOf(SessionFactoryImplementor factory, DateStorage storage) {
-        TimeZone zone = factory.getSessionFactoryOptions().getJdbcTimeZone();
-        return zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId();
     }
 
     /** Returns whether the driver's values differ in form from SQLite's {@code current_timestamp}. */
@@ -138,15 +131,11 @@ record DateExpressions(
                 : asForeignText(Kind.of(node) == Kind.DATE ? Kind.DATE : kind, node);
     }
 
-    /**
-     * Returns a column's value as the text that SQLite's own {@code current_timestamp} or its kin would have stored.
-     */
+    /** Returns a column's number as the text that SQLite's current date or time would have stored. */
     String asNativeText(Kind kind, String column) {
-        ZoneId zone = isTimestamp(kind) ? ZoneOffset.UTC : zone(kind);
-        String millis = storage.isNumeric()
-                ? DateSql.shift(number(column), ZoneOffset.UTC, zone)
-                : DateSql.shift(DateSql.parse(column), zone(kind), zone);
-        return "iif(%s,%s,%s)".formatted(isForeignText(column), column, foreignText(kind, millis));
+        String millis = DateSql.shift(number(column), ZoneOffset.UTC, isTimestamp(kind) ? ZoneOffset.UTC : zone(kind));
+        String other = storage.dateClass() == DateStorage.DateClass.REAL ? "='text'" : "<>'integer'";
+        return "iif(typeof(%1$s)%2$s,%1$s,%3$s)".formatted(column, other, foreignText(kind, millis));
     }
 
     private static String foreignText(Kind kind, String millis) {

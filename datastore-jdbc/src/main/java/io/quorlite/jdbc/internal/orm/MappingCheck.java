@@ -51,7 +51,7 @@ public final class MappingCheck implements Integrator {
         }
         JdbcServices services = factory.getJdbcServices();
         Supplier<DateColumns> columns = () -> ((QuorliteDialect) services.getDialect()).dateColumns();
-        Check dates = connection -> columns.get().sample(connection, factory, model.collectTableMappings());
+        Check dates = connection -> columns.get().sample(connection, model.collectTableMappings());
         boolean dropsTables = schemaActionIs(factory, "hibernate.hbm2ddl.auto", "create|create-drop|truncate")
                 || schemaActionIs(factory, JPA_ACTION, "drop-and-create|create-drop|truncate");
         boolean loadsScript = Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION)

@@ -3,6 +3,7 @@ package io.quorlite.jdbc.internal.orm;
 import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.math.BigDecimal;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -83,8 +85,13 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         this.statement = statement;
         this.columns = columns;
         mixed = new MixedDates(columns);
+        TimeZone zone = factory.getSessionFactoryOptions().getJdbcTimeZone();
         dates = new DateExpressions(
-                storage, DateExpressions.localZoneOf(factory, storage), this::operand, false, mixed::hasMixedTable);
+                storage,
+                zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(),
+                this::operand,
+                false,
+                mixed::hasMixedTable);
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
