@@ -55,9 +55,18 @@ class EtcdSuiteIT {
         Files.createDirectories(LOGS);
         CommandResult unpacked = shell(archive, Map.of("DIST", DIST.toString()), """
     tar -xf "$DIST"/quorlite-*-linux-"$(uname -m)".tar.gz --strip-components=1
+    mkdir without-c2
     ln -s "$BUILT/etcdctl" "$BUILT/etcdutl" bin
+    ln -s "$BUILT/etcdctl" "$BUILT/etcdutl" without-c2
     """);
         assertThat(unpacked.exitCode()).as(unpacked.all()).isZero();
+        // etcd's tests start a member without their own environment, so only a script can pass JVM options.
+        Path script = Files.writeString(archive.resolve("without-c2/etcd"), """
+    #!/bin/sh
+    export NODE_AGENT_JAVA_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining'
+    exec '%s' "$@"
+    """.formatted(archive.resolve("bin/etcd")));
+        assertThat(script.toFile().setExecutable(true)).isTrue();
     }
 
     private static CommandResult shell(Path folder, Map<String, String> environment, String script)
@@ -121,16 +130,12 @@ class EtcdSuiteIT {
                 .collect(Collectors.joining("|"));
         // Many tests give a whole cluster ten seconds, and C2 doubles the CPU time of a start. The tests of throughput
         // need C2.
-        String options = test.name().startsWith("TestWatchDelay")
-                ? ""
-                : "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+        String bin = test.name().startsWith("TestWatchDelay") ? "bin" : "without-c2";
         Map<String, String> environment = Map.of(
-                "NODE_AGENT_JAVA_OPTIONS",
-                options,
                 "TMPDIR",
                 folder.toString(),
                 "BIN",
-                archive.resolve("bin").toString(),
+                archive.resolve(bin).toString(),
                 "SKIPPED",
                 skipped,
                 "LOG",
