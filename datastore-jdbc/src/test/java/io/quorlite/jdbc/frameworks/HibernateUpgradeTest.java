@@ -96,6 +96,7 @@ class HibernateUpgradeTest {
     with r as (select * from Job) select id from r where r.created < datetime('now', '-30 days')
     delete from Job where created < case when id > 0 then datetime('now', '-30 days') else null end
     update Job set note = note is distinct from 'x', seen = current_timestamp where id = 1
+    select id from Job old where old.created < datetime('now', '-30 days')
     delete from Job where (created) < datetime('now', '-30 days')
     select x.id from (select * from Job) x where x.created > datetime('now', '-30 days')
     select id from Job where id in (select id from Job where seen > datetime('now', '-1 hour'))
@@ -279,6 +280,8 @@ class HibernateUpgradeTest {
     void keepsTextInEmptyColumnsThatTriggerOrViewUsesAsText() throws SQLException {
         String schema = """
     create trigger expiry after insert on Job begin delete from Job where created < datetime('now', '-30 days'); end;
+    create table audit(job references Job(id), seen check (seen > '2000-01-01'));
+    create trigger audited after insert on audit begin select date(new.seen) from Job; end;
     create view recent as select id from Job where julianday('now') - julianday(began) < 1""";
 
         assertThat(observeNew(
@@ -467,16 +470,34 @@ class HibernateUpgradeTest {
     select count(*) from Job where created < 9000000000000 and seen > ? and note is not '2020-01-01'
     select count(*) from Job where id > ?1 and created > ?1 and ?2 like '2021-%'
     select count(*) from Job where note is null and 'created < datetime()' > '' -- and created < date()
-    select count(*) from Job where created = datetime(created)
+    select count(*) from Job where created = datetime(created) or date(due) = due or seen in (datetime(seen), date(seen))
+    select count(*) from Job where case when unixepoch(due) then unixepoch(due) * 1000 else due end = due and (date(due)) is null
+    with date(due) as (select due from Job) select count(*) from date
+    select count(*) from other where date(created) is not '2255-03-14' and exists (select 1 from Job)
     select count(*) from Job where coalesce(unixepoch(due) * 1000, due) = due and datetime(began) is null
     select count(*) from Job where coalesce(date(began), date(began / 1000, 'unixepoch', '+1 day')) > date(began)
     select date(created) from (select 2458849.5 + id * 0 created from Job) limit 1
     select count(*) from other o, Job j where o.created < current_timestamp
     select count(*) from other where created < current_timestamp""";
 
-        assertThat(observeNew("integer", false, "create table other as select 9e12 created", statements))
+        assertThat(observeNew("integer", false, "create table other as select 9000000000000 created", statements))
                 .map(line -> line.replaceFirst(".*[= ]", ""))
-                .containsExactly("19]", "1]", "2]", "2]", "2]", "2]", "0]", "2]", "2]", "2020-01-01]", "2]", "1]");
+                .containsExactly(
+                        "19]",
+                        "1]",
+                        "2]",
+                        "2]",
+                        "2]",
+                        "2]",
+                        "0]",
+                        "2]",
+                        "2]",
+                        "1]",
+                        "2]",
+                        "2]",
+                        "2020-01-01]",
+                        "2]",
+                        "1]");
     }
 
     @Test

@@ -55,6 +55,10 @@ record SqlTerm(Type type, int start, int end, String text, String qualifier, Lis
         all.add(this);
     }
 
+    boolean contains(SqlTerm other) {
+        return start <= other.start && other.end <= end;
+    }
+
     boolean isName() {
         return type == Type.WORD || type == Type.QUOTED_NAME;
     }
@@ -91,7 +95,11 @@ record SqlTerm(Type type, int start, int end, String text, String qualifier, Lis
                     break;
                 }
                 if (term.is("(", "case") && depth < DEPTH_MAX) {
-                    boolean isCall = term.is("(") && last.type == Type.WORD && functions.contains(last.text);
+                    boolean isCall = term.is("(")
+                            && last.type == Type.WORD
+                            && functions.contains(last.text)
+                            && last.qualifier.isEmpty()
+                            && !at(terms, terms.size() - 2).is("into", "with", "recursive");
                     SqlTerm head = isCall ? terms.remove(terms.size() - 1) : term;
                     List<SqlTerm> children = termsUntil(term.is("(") ? ")" : "end", depth + 1);
                     term = new SqlTerm(

@@ -6,6 +6,7 @@ import io.quorlite.jdbc.internal.nativesql.SqlTerm.Type;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The search for the columns that one statement uses as a date in text form. A use counts only if its result is the
  * same for every stored number: the other side of a comparison is certainly text, or a date function would return null.
  * The idioms that rely on that result to tell numbers from text do not count. The search is incomplete, because it
- * follows no alias and knows no other column's values.
+ * follows no column alias and knows no other column's values.
  */
 final class TextUses {
     /**
@@ -49,6 +50,12 @@ final class TextUses {
     private final Map<String, String> resolved = new HashMap<>();
     private final TreeMap<Integer, Use> uses = new TreeMap<>();
 
+    /** The offsets of the references that must keep their numbers. */
+    private final Set<Integer> unchanged = new HashSet<>();
+
+    /** The subqueries that yield values instead of a table, so that the outer query cannot name their columns. */
+    private final List<SqlTerm> valueSubqueries = new ArrayList<>();
+
     private TextUses(List<SqlTerm> statement, List<@Nullable Object[]> parameters, Predicate<String> isColumn) {
         this.parameters = parameters;
         this.isColumn = isColumn;
@@ -66,7 +73,9 @@ final class TextUses {
      */
     static List<Use> find(List<SqlTerm> statement, List<@Nullable Object[]> parameters, Predicate<String> isColumn) {
         TextUses search = new TextUses(statement, parameters, isColumn);
+        search.findValueSubqueries(statement);
         search.visit(statement);
+        search.uses.keySet().removeAll(search.unchanged);
         return List.copyOf(search.uses.values());
     }
 
@@ -93,6 +102,16 @@ final class TextUses {
         return value instanceof String text && DATE_TEXT.matcher(text).matches();
     }
 
+    private void findValueSubqueries(List<SqlTerm> terms) {
+        for (int i = 0; i < terms.size(); i++) {
+            List<SqlTerm> inner = terms.get(i).children();
+            if (at(inner, 0).is("select") && !at(terms, i - 1).is("from", "join", "as", "materialized", ",")) {
+                valueSubqueries.add(terms.get(i));
+            }
+            findValueSubqueries(inner);
+        }
+    }
+
     private void visit(List<SqlTerm> terms) {
         boolean inSetClause = false;
         boolean inConflictTarget = false; // must match the definition of an index
@@ -107,19 +126,29 @@ final class TextUses {
                     || (inSetClause && term.is("=", "==") && at(terms, i - 2).is("set", ","))) {
                 continue;
             }
-            if (testsForText(terms, i)) {
-                i++;
-            } else if (term.is("<", "<=", ">", ">=", "=", "==", "<>", "!=", "is", "like", "glob", "between", "in")) {
+            if (term.is("<", "<=", ">", ">=", "=", "==", "<>", "!=", "is", "like", "glob", "between", "in")) {
                 visitComparison(terms, i);
             } else if (term.type() == Type.GROUP) {
                 visit(term.children());
-                if (term.isGroup("coalesce", "ifnull")) {
-                    keepFallbacks(term);
-                } else if (DATE_FUNCTIONS.contains(term.text()) && !isTestedForNull(terms, i)) {
+                if (DATE_FUNCTIONS.contains(term.text())) {
                     visitDateFunction(term);
+                }
+                if (term.isGroup("coalesce", "ifnull") || choosesByDateFunction(term)) {
+                    keepFallbacks(term);
+                } else if (isTestedForNull(terms, i) && !at(term.children(), 0).is("select")) {
+                    uses.subMap(term.start(), term.end()).values().removeIf(use -> !use.isCompared());
                 }
             }
         }
+    }
+
+    /** Returns whether a {@code CASE} or {@code iif} has a date function alone as its first condition. */
+    private static boolean choosesByDateFunction(SqlTerm choice) {
+        int condition = choice.isGroup("case") ? 1 : 0;
+        return choice.isGroup("case", "iif")
+                && at(choice.children(), condition).type() == Type.GROUP
+                && DATE_FUNCTIONS.contains(at(choice.children(), condition).text())
+                && at(choice.children(), condition + 1).is("then", ",");
     }
 
     private static boolean isTestedForNull(List<SqlTerm> terms, int index) {
@@ -142,17 +171,21 @@ final class TextUses {
                                         && use.column().endsWith("." + later.text())));
     }
 
-    /** Returns whether an operator belongs to the idiom {@code x = datetime(x)}, which selects the rows with text. */
-    private static boolean testsForText(List<SqlTerm> terms, int operator) {
-        SqlTerm call = at(terms, operator + 1);
-        return terms.get(operator).is("=", "==", "is", "<>", "!=")
-                && call.isGroup("date", "time", "datetime")
-                && call.children().size() == 1
-                && at(terms, operator - 1).isName()
-                && at(terms, operator - 1).text().equals(call.children().get(0).text())
-                && at(terms, operator - 1)
-                        .qualifier()
-                        .equals(call.children().get(0).qualifier());
+    /** Keeps the operands of the idiom {@code x = datetime(x)}, which selects the rows with text, unchanged. */
+    private void keepTestsForText(List<SqlTerm> side, List<SqlTerm> other) {
+        for (SqlTerm call : other) {
+            SqlTerm argument = at(call.children(), 0);
+            for (SqlTerm column :
+                    call.isGroup("date", "time", "datetime") && call.children().size() == 1
+                            ? side
+                            : List.<SqlTerm>of()) {
+                if (column.isName()
+                        && column.text().equals(argument.text())
+                        && column.qualifier().equals(argument.qualifier())) {
+                    unchanged.addAll(List.of(column.start(), argument.start()));
+                }
+            }
+        }
     }
 
     private void visitComparison(List<SqlTerm> terms, int operator) {
@@ -175,6 +208,8 @@ final class TextUses {
             }
             addValues(terms, next + 1, right);
         }
+        keepTestsForText(left, right);
+        keepTestsForText(right, left);
         addIfBesideText(left, right);
         addIfBesideText(right, left);
     }
@@ -289,9 +324,16 @@ final class TextUses {
     }
 
     private void add(SqlTerm term, boolean isCompared) {
-        String column = term.isName()
-                ? resolved.computeIfAbsent(term.qualifier() + "." + term.text(), key -> resolve(term))
-                : "";
+        if (!term.isName()) {
+            return;
+        }
+        long scope = valueSubqueries.stream()
+                .filter(query -> query.contains(term))
+                .mapToInt(SqlTerm::start)
+                .max()
+                .orElse(-1);
+        String column =
+                resolved.computeIfAbsent(scope + "." + term.qualifier() + "." + term.text(), key -> resolve(term));
         if (!column.isEmpty()) {
             uses.put(term.start(), new Use(term.start(), term.end(), column, isCompared));
         }
@@ -299,25 +341,39 @@ final class TextUses {
 
     /** Returns the selected column that a reference names, or an empty string. */
     private String resolve(SqlTerm reference) {
-        String qualifier = reference.qualifier();
-        boolean hasAnyTable = qualifier.matches("|new|old|excluded");
+        String qualifier = switch (reference.qualifier()) {
+            case "new", "old" -> at(allTerms, 0).is("create") ? nameAfter("on") : reference.qualifier();
+            case "excluded" -> nameAfter("into");
+            default -> reference.qualifier();
+        };
+        boolean hasAnyTable = qualifier.isEmpty();
         String ofAnyTable = "";
         for (int i = 0; i < allTerms.size(); i++) {
             SqlTerm table = allTerms.get(i);
-            boolean hasAlias =
-                    at(allTerms, i + 1).isName() && at(allTerms, i + 1).text().equals(qualifier);
+            SqlTerm next = at(allTerms, i + 1);
+            boolean hasAlias = next.isName() && next.text().equals(qualifier);
             String column = table.text() + "." + reference.text();
-            if (table.isName() && isColumn.test(column)) {
+            if (table.isName()
+                    && isColumn.test(column)
+                    && valueSubqueries.stream()
+                            .noneMatch(query -> query.contains(table) && !query.contains(reference))) {
                 if (hasAlias || table.text().equals(qualifier)) {
                     return column;
                 }
                 ofAnyTable = ofAnyTable.isEmpty() ? column : ofAnyTable;
             }
             hasAnyTable |= hasAlias && table.type() == Type.GROUP; // a subquery
-            hasAnyTable |= table.isName()
-                    && table.text().equals(qualifier)
-                    && at(allTerms, i + 1).is("select"); // a CTE
+            hasAnyTable |= table.isName() && table.text().equals(qualifier) && next.is("select"); // a CTE
         }
         return hasAnyTable ? ofAnyTable : "";
+    }
+
+    private String nameAfter(String keyword) {
+        return allTerms.stream()
+                .dropWhile(term -> !term.is(keyword))
+                .skip(1)
+                .findFirst()
+                .orElse(SqlTerm.NONE)
+                .text();
     }
 }

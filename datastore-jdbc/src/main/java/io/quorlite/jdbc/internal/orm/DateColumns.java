@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.hibernate.HibernateException;
 import org.hibernate.mapping.BasicValue;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>mixed</i> column may hold text that the driver did not write. Release 0.5, column defaults and SQL scripts
  * write such text, and an update may copy it. Native SQL may rely on the text that the start has found, so those
- * columns keep getting the current time as text. So does an empty column that a view or trigger uses as text.
+ * columns keep getting the current time as text. So does an empty column that the schema uses as text.
  * {@link NativeDates} converts the other columns if native SQL uses them as text.
  */
 final class DateColumns {
@@ -112,9 +113,13 @@ final class DateColumns {
 
     /** Keeps text in the empty columns that the schema uses as text, because the driver cannot convert them there. */
     private void keepTextForDefinitions(Connection connection) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement("SELECT sql FROM sqlite_schema WHERE sql > ''")) {
+        try (PreparedStatement query = connection.prepareStatement(
+                "SELECT sql, iif(type IN ('table', 'index'), tbl_name, NULL) FROM sqlite_schema WHERE sql > ''")) {
             for (ResultSet definitions = query.executeQuery(); definitions.next(); ) {
-                for (String name : nativeDates.usedAsText(definitions.getString(1), conversions::containsKey)) {
+                String table = definitions.getString(2); // only a view or trigger can read another table
+                Predicate<String> isColumn =
+                        name -> conversions.containsKey(name) && (table == null || name.startsWith(name(table, "")));
+                for (String name : nativeDates.usedAsText(definitions.getString(1), isColumn)) {
                     if (!withText.contains(name) || withDriversForm.contains(name)) {
                         MappingCheck.warn("a view, trigger or constraint uses column " + name
                                 + " as text, so it is wrong for" + " values in date_class=" + storage.dateClass()

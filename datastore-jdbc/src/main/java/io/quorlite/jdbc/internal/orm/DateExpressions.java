@@ -131,7 +131,7 @@ record DateExpressions(
                 : asForeignText(Kind.of(node) == Kind.DATE ? Kind.DATE : kind, node);
     }
 
-    /** Returns a column's number as the text that SQLite's current date or time would have stored. */
+    /** Returns a column's number as SQLite's text: in UTC for a timestamp, and otherwise local. */
     String asNativeText(Kind kind, String column) {
         String millis = DateSql.shift(number(column), ZoneOffset.UTC, isTimestamp(kind) ? ZoneOffset.UTC : zone(kind));
         String other = storage.dateClass() == DateStorage.DateClass.REAL ? "='text'" : "<>'integer'";
