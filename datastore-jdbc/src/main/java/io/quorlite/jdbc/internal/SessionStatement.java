@@ -1,6 +1,5 @@
 package io.quorlite.jdbc.internal;
 
-import io.quorlite.jdbc.internal.nativesql.NativeDates;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Column;
@@ -49,9 +48,7 @@ class SessionStatement extends StatementOptions {
         requireOpen();
         discardResults();
         int pageRows = firstPage(parameters.size() > 1 || SqlText.split(sql).size() > 1);
-        NativeDates.Converted converted =
-                NativeDates.convert(connection.url(), dates(), wanted.withReturning(sql), parameters);
-        List<Result> all = converted.relabel(execute(converted.sql(), parameters, pageRows, wanted.wanted()));
+        List<Result> all = execute(wanted.withReturning(sql), parameters, pageRows, wanted.wanted());
         lastSql = sql;
         if (wanted.addsReturning(sql)) {
             keys = all.stream().map(Result::rows).filter(Objects::nonNull).toList();

@@ -132,13 +132,13 @@ public class HibernateTest extends FrameworkTest {
             log.setFilter(null);
         }
         assertThat(warnings.toString())
-                .contains("Ticket.expires", "unique constraint on [hall, seat]", "foreign key on [next_id]");
+                .contains("ticket.expires", "unique constraint on [hall, seat]", "foreign key on [next_id]");
         run(
                 database,
                 "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 10000) INSERT INTO Ticket(id) SELECT -i FROM n");
         assertThatThrownBy(() ->
                         factory(new QuorliteDataSource(source, Map.of("date_class", "iso")), Ticket.class, "none"))
-                .hasStackTraceContaining("Ticket.expires");
+                .hasStackTraceContaining("ticket.expires");
 
         factory(database, Ticket.class, "create").close();
         assertThatThrownBy(() -> run(database, "INSERT INTO Ticket(id, hall, seat) VALUES (1, 1, 1), (2, 1, 1)"))

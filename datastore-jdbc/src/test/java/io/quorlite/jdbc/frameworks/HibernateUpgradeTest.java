@@ -22,6 +22,12 @@ import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.HashMap;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+import org.hibernate.resource.jdbc.spi.StatementInspector;
+import static org.assertj.core.api.Assertions.within;
 import java.util.Map;
 import java.util.Random;
 import java.util.TimeZone;
@@ -81,32 +87,13 @@ class HibernateUpgradeTest {
     /** The native SQL of an application for release 0.5, which found the current time as text in a new database. */
     private static final String NATIVE = """
     delete from Job where created < datetime('now', '-30 days')
-    delete from Job where DATETIME('now', '-1 hour') >= "seen"
-    delete from main.Job where main.Job.began < datetime(current_timestamp, '-1 hour')
-    select id from Job j where j.created <= current_timestamp and j.[seen] > datetime('now', '-1 hour')
-    select id from Job where coalesce(ended, began) between datetime('now', '-1 hour') and current_timestamp
-    select id from Job where created not between datetime('now', '-1 hour') and datetime('now', '+1 hour')
-    select id from Job where due in (date('now', '-1 day'), current_date, date('now', '+1 day'))
-    select id from Job where (select max(k.created) from Job as k) > (datetime('now', '-1 hour'))
-    select id from Job where case when id = 1 then began else seen end > datetime('now', '-1 hour')
-    select id from Job where began > date('now', '-1 day') || ' 00:00:00'
-    select count(*) from Job group by note having min(seen) > strftime('%Y-%m-%d %H:%M', 'now', '-1 hour')
-    update Job set note = created < datetime('now', '-1 hour'), ended = current_timestamp returning note, typeof(ended)
-    delete from Job where substr(created, 1, 10) < date('now', '-30 days') or cast(seen as text) < date('now', '-1 day')
-    with r as (select * from Job) select id from r where r.created < datetime('now', '-30 days')
-    delete from Job where created < case when id > 0 then datetime('now', '-30 days') else null end
-    update Job set note = note is distinct from 'x', seen = current_timestamp where id = 1
-    select id from Job old where old.created < datetime('now', '-30 days')
-    delete from Job where (created) < datetime('now', '-30 days')
-    select x.id from (select * from Job) x where x.created > datetime('now', '-30 days')
-    select id from Job where id in (select id from Job where seen > datetime('now', '-1 hour'))
-    delete from Job where created < '2021-01-01'
-    select id from Job where created not like '2017%' and id > ? and seen >= ? || ''
     delete from Job where id > ? and ? > began
-    delete from Job where id > :first and seen < :second
-    delete from Job where seen < ?2 and id > ?1
-    select id from Job where created not like '1999-%' and seen >= '2021-01-01T00:00'
-    select id from Job where julianday('now') - julianday(created) < 0.01
+    delete from Job where (created, id) < (datetime('now', '-1 hour'), 0)
+    select id from recent
+    select id from (select id, began b from Job) where b between datetime('now', '-1 hour') and datetime('now', '+1 hour')
+    select id from Job where due in (date('now', '-1 day'), current_date, date('now', '+1 day'))
+    select instr(created, ' '), length(seen), length(due), typeof(began) from Job
+    select id from Job where julianday('now') - julianday(created) between 0 and 0.01
     select abs(strftime('%s', 'now') - strftime('%s', seen)) < 600, length(date(max(began), '+1 day')) from Job""";
 
     /** The community's dialect under a name that Quorlite does not replace. */
@@ -139,6 +126,7 @@ class HibernateUpgradeTest {
     private final TimeZone originalZone = TimeZone.getDefault();
     private final Logger log = Logger.getLogger("io.quorlite.jdbc.internal.orm.MappingCheck");
     private final List<String> warnings = new ArrayList<>();
+    private final Map<String, Object> settings = new HashMap<>();
 
     @TempDir
     Path temp;
@@ -158,10 +146,11 @@ class HibernateUpgradeTest {
         return new QuorliteDataSource(new PlainSessionSource(temp.resolve(name)), Map.of("date_class", dateClass));
     }
 
-    private static SessionFactory factory(DataSource database, boolean community) {
+    private SessionFactory factory(DataSource database, boolean community) {
         Configuration configuration =
                 new Configuration().addAnnotatedClass(Job.class).setProperty("hibernate.hbm2ddl.auto", "update");
         configuration.getProperties().put("hibernate.connection.datasource", database);
+        configuration.getProperties().putAll(settings);
         if (community) {
             configuration.setProperty("hibernate.dialect", Community.class.getName());
         }
@@ -224,25 +213,23 @@ class HibernateUpgradeTest {
         assertThat(observe(dateClass, false)).containsExactlyElementsOf(observe(dateClass, true));
     }
 
-    /** Fills a new database, and runs statements through a data source that Hibernate does not know. */
-    private List<String> observeNew(String dateClass, boolean community, String schema, String statements)
-            throws SQLException {
+    /** Fills a new database, and runs native SQL after Hibernate has stopped, as a migration or another program does. */
+    private List<String> observeNew(String dateClass, boolean community) throws SQLException {
         DataSource database = database(community + ".db", dateClass);
-        factory(database, true).close();
+        try (SessionFactory factory = factory(database, community)) {
+            factory.inTransaction(session -> {
+                persist(session, 1);
+                persist(session, 2);
+                run(session, "update Job set began = current_timestamp, due = current_date");
+            });
+        }
         List<String> results = new ArrayList<>();
         try (Connection connection = database.getConnection()) {
-            connection.createStatement().execute(schema);
-            try (SessionFactory factory = factory(database(community + ".db", dateClass), community)) {
-                factory.inTransaction(session -> {
-                    persist(session, 1);
-                    persist(session, 2);
-                    run(session, "update Job set began = current_timestamp, due = current_date");
-                });
-                connection.setAutoCommit(false);
-                for (String sql : statements.lines().toList()) {
-                    results.add(sql + " -> " + run(connection, sql, 0, "2021-01-01 00:00:00"));
-                    connection.rollback();
-                }
+            run(connection, "create view recent as select id from Job where began > datetime('now', '-1 hour')");
+            connection.setAutoCommit(false);
+            for (String sql : NATIVE.lines().toList()) {
+                results.add(sql + " -> " + run(connection, sql, 0, "2021-01-01 00:00:00"));
+                connection.rollback();
             }
         }
         return results;
@@ -268,117 +255,90 @@ class HibernateUpgradeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTC, integer", "America/New_York, integer", "Asia/Tokyo, real"})
+    @CsvSource({"UTC, integer", "America/New_York, integer", "Asia/Tokyo, real", "America/New_York, text"})
     void keepsResultsOfNativeSqlOnNewDatabase(String zone, String dateClass) throws SQLException {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
 
-        assertThat(observeNew(dateClass, false, "select 1", NATIVE))
-                .containsExactlyElementsOf(observeNew(dateClass, true, "select 1", NATIVE));
+        assertThat(observeNew(dateClass, false))
+                .containsExactlyElementsOf(observeNew(dateClass, true));
     }
 
-    @Test
-    void keepsTextInEmptyColumnsThatTriggerOrViewUsesAsText() throws SQLException {
-        String schema = """
-    create trigger expiry after insert on Job begin delete from Job where created < datetime('now', '-30 days'); end;
-    create table audit(job references Job(id), seen check (seen > '2000-01-01'));
-    create trigger audited after insert on audit begin select date(new.seen) from Job; end;
-    create view recent as select id from Job where julianday('now') - julianday(began) < 1""";
-
-        assertThat(observeNew(
-                        "integer",
-                        false,
-                        schema,
-                        "select typeof(created) c, typeof(seen) s from recent natural join Job"))
-                .singleElement(STRING)
-                .endsWith("[c=text, s=integer, c=text, s=integer]");
-        assertThat(warnings)
-                .filteredOn(warning -> warning.startsWith("a view, trigger"))
-                .hasSize(2);
-    }
-
-    /** Runs an action on a new database whose two rows got all dates but {@code ended} from the current time. */
-    private void withRows(String dateClass, ThrowingConsumer<Connection> action) throws SQLException {
-        DataSource database = database("rows.db", dateClass);
-        try (SessionFactory factory = factory(database, false);
-                Connection connection = database.getConnection()) {
-            if (run(connection, "select id from Job").equals("[]")) {
+    @ParameterizedTest
+    @CsvSource({"UTC, integer,", "America/New_York, integer,", "America/New_York, integer, UTC", "UTC, real, Asia/Tokyo", "Asia/Tokyo, text,"})
+    void readsAndComparesCurrentTimeOfNewDatabaseAlsoAfterRestart(String zone, String dateClass, @Nullable String jdbcZone) {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        if (jdbcZone != null) {
+            settings.put("hibernate.jdbc.time_zone", jdbcZone);
+        }
+        LocalDateTime now = LocalDateTime.now(ZoneId.of(zone));
+        for (int id : List.of(1, 2)) {
+            try (SessionFactory factory = factory(database("new.db", dateClass), false)) {
                 factory.inTransaction(session -> {
-                    persist(session, 1);
-                    persist(session, 2);
-                    run(session, "update Job set began = current_timestamp");
+                    persist(session, id);
+                    run(session, "update Job set began = current_timestamp; update Job set ended = began + 1 minute");
+                    for (String column : List.of("created", "began", "ended")) {
+                        assertThat(datesNear(now, session, column)).as(column).hasSize(id)
+                                .allSatisfy(read -> assertThat(read).isCloseTo(now, within(2, ChronoUnit.HOURS)));
+                    }
                 });
             }
-            action.accept(connection);
+        }
+    }
+
+    private static List<LocalDateTime> datesNear(LocalDateTime time, Session session, String column) {
+        return session.createQuery("select %1$s from Job where %1$s between ?1 and ?2".formatted(column), LocalDateTime.class)
+                .setParameter(1, time.minusHours(2))
+                .setParameter(2, time.plusHours(2))
+                .getResultList();
+    }
+
+    @Test
+    void comparesTextThatAnotherInstanceWroteAfterTheStart() {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        try (SessionFactory writer = factory(database("new.db", "integer"), false);
+                SessionFactory reader = factory(database("new.db", "integer"), false)) {
+            writer.inTransaction(session -> {
+                persist(session, 1);
+                run(session, "update Job set began = current_timestamp");
+            });
+
+            reader.inTransaction(session -> assertThat(datesNear(LocalDateTime.now(ZoneId.systemDefault()), session, "began")).hasSize(1));
         }
     }
 
     @Test
-    void keepsConvertingColumnWithBothFormsAfterRestart() throws SQLException {
-        withRows("integer", connection -> run(connection, "update Job set seen = current_timestamp where id = 1"));
+    void translatesCachedQueryAgainAfterColumnGetsText() {
+        try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
+            factory.inTransaction(session -> {
+                persist(session, 1);
+                persist(session, 2);
+                run(session, "select id from Job order by began");
+                run(session, "update Job set began = current_timestamp");
+                run(session, "update Job set began = {ts '2090-01-01 00:00:00'} where id = 2");
 
-        withRows(
-                "integer",
-                connection -> assertThat(run(connection, "delete from Job where seen < date('now', '-1 day')"))
-                        .isEqualTo("changed 0"));
-    }
-
-    @Test
-    void warnsIfTriggerUsesColumnWithNumbersAsText() throws SQLException {
-        withRows(
-                "integer",
-                connection -> run(
-                        connection,
-                        "create trigger expiry after update on Job begin delete from Job where created < date('now'); end"));
-        withRows("integer", connection -> {});
-
-        assertThat(warnings).anyMatch(warning -> warning.contains("trigger or constraint uses column job.created"));
-    }
-
-    @Test
-    void convertsEachStatementOfScriptExceptDefinitions() throws SQLException {
-        String old = " from Job where created < date('now', '-1 day')";
-        List<String> definitions = List.of(
-                "CREATE VIEW a AS SELECT id" + old,
-                "CREATE TRIGGER b AFTER INSERT ON Job BEGIN SELECT CASE 1 WHEN 1 THEN 1 END; DELETE" + old + "; END");
-        withRows("integer", connection -> {
-            connection
-                    .createStatement()
-                    .execute(String.join(";", definitions) + "; create table archive as select id" + old + "; delete"
-                            + old);
-
-            assertThat(run(connection, "select sql from sqlite_schema")).contains(definitions);
-            assertThat(run(connection, "select count(*) n from Job union all select count(*) from archive"))
-                    .isEqualTo("[n=2, n=0]");
-        });
-    }
-
-    @Test
-    void leavesConflictTargetUnchanged() throws SQLException {
-        withRows("integer", connection -> {
-            run(connection, "create unique index daily on Job(note, date(began))");
-
-            assertThat(
-                            run(
-                                    connection,
-                                    "insert into Job(id, created, seen) values (3, 0, 0) on conflict(note, date(began)) do nothing"))
-                    .isEqualTo("changed 1");
-        });
-    }
-
-    @Test
-    void convertsNumbersInColumnThatViewUsesAsText() throws SQLException {
-        DataSource database = database("rows.db", "integer");
-        factory(database, true).close();
-        try (Connection connection = database.getConnection()) {
-            run(connection, "create view daily as select date(ended) from Job");
+                assertThat(run(session, "select id from Job order by began")).endsWith("[1, 2]");
+            });
         }
+    }
 
-        withRows("integer", connection -> {
-            run(connection, "update Job set ended = ?", new Timestamp(System.currentTimeMillis()));
-
-            assertThat(run(connection, "delete from Job where ended < date('now', '-1 day')"))
-                    .isEqualTo("changed 0");
+    @Test
+    void sortsGeneratedColumnWithoutConversionUntilItGetsNumber() {
+        List<String> statements = new ArrayList<>();
+        settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
+            statements.add(sql);
+            return sql;
         });
+        try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
+            factory.inTransaction(session -> {
+                persist(session, 1);
+                persist(session, 2);
+                run(session, "select id from Job order by created");
+                assertThat(statements).last(STRING).endsWith("order by j1_0.created");
+
+                run(session, "update Job set created = {ts '2090-01-01 00:00:00'} where id = 2");
+                assertThat(run(session, "select id from Job order by created")).endsWith("[1, 2]");
+            });
+        }
     }
 
     @Test
@@ -394,133 +354,17 @@ class HibernateUpgradeTest {
         }
     }
 
-    /**
-     * Compares random conditions with a database that has the same dates as text. If a condition has a date as a
-     * number, compares it with an unmapped copy of the table instead.
-     */
     @Test
-    void convertsRandomConditionsOnlyBesideText() throws SQLException {
-        List<String> columns = List.of(
-                "began",
-                "j.began",
-                "(j.`began`)",
-                "coalesce(ended, began)",
-                "max(began, ended)",
-                "iif(id > 1, began, ended)",
-                "case id when 2 then ended else began end",
-                "(select max(began) from Job k where k.id <= j.id)",
-                "nullif(began, ended)",
-                "coalesce(ended, '9999-12-31')",
-                "ifnull(ended, current_timestamp)");
-        List<String> texts = List.of(
-                "'2020-01-02'",
-                "?1",
-                "datetime('2020-01-01', '+1 day')",
-                "current_timestamp",
-                "(select date(?1))",
-                "coalesce(?3, '2020-01-03 00:00:00')",
-                "strftime('%F', ?1) || ' 00:00:00'");
-        List<String> numbers = List.of(
-                "?2",
-                "1577923200000",
-                "coalesce(?2, current_timestamp)",
-                "unixepoch(?1) * 1000",
-                "(select ?2 union select ?1)",
-                "ifnull(?2 + 1, '2020-01-02')",
-                "abs(?2)",
-                "length(date('now'))",
-                "date('now') - 1",
-                "cast(date('now') as integer)");
-        withRows("integer", connection -> {
-            connection.createStatement().execute("""
-    insert into Job(id, created, seen) values (3, 0, 0);
-    update Job set began = 1577750400000 + id * 86400000, ended = iif(id = 2, 1578009600000, null);
-    create table as_numbers as select * from Job;
-    create table as_text as select id, datetime(began / 1000, 'unixepoch') began, datetime(ended / 1000, 'unixepoch') ended from Job""");
-            Random random = new Random(Seeds.first());
-            Function<List<String>, String> any = choices -> choices.get(random.nextInt(choices.size()));
-            for (int i = 0; i < 600; i++) {
-                boolean isText = random.nextBoolean();
-                String form = any.apply(List.of(
-                        "%1$s < %2$s",
-                        "%2$s >= %1$s",
-                        "%1$s = %2$s",
-                        "%1$s between %2$s and %3$s",
-                        "%1$s not between %3$s and %2$s",
-                        "%1$s in (%3$s, %2$s)",
-                        "not (%1$s > %2$s)"));
-                String sql = "select id from Job j where ?3 is null and "
-                        + form.formatted(any.apply(columns), any.apply(isText ? texts : numbers), any.apply(texts));
-                Object[] values = {"2020-01-02 00:00:00", 1577923200000L, null};
-
-                assertThat(run(connection, sql, values))
-                        .as(sql)
-                        .isEqualTo(run(connection, sql.replace("Job", isText ? "as_text" : "as_numbers"), values));
-            }
-        });
-    }
-
-    @Test
-    void leavesNativeSqlForNumbersUnchanged() throws SQLException {
-        TimeZone.setDefault(TimeZone.getTimeZone("America/New_York"));
-        String statements = """
-    select length(datetime(created / 1000, 'unixepoch')) from Job where id = 1
-    select datetime(created, 'unixepoch') is null from Job where id = 1
-    select count(*) from Job where created > strftime('%s', 'now', '-1 hour') * 1000 and seen > unixepoch() * 1000 - 600000
-    select count(*) from Job where created < 9000000000000 and seen > ? and note is not '2020-01-01'
-    select count(*) from Job where id > ?1 and created > ?1 and ?2 like '2021-%'
-    select count(*) from Job where note is null and 'created < datetime()' > '' -- and created < date()
-    select count(*) from Job where created = datetime(created) or date(due) = due or seen in (datetime(seen), date(seen))
-    select count(*) from Job where case when unixepoch(due) then unixepoch(due) * 1000 else due end = due and (date(due)) is null
-    with date(due) as (select due from Job) select count(*) from date
-    select count(*) from other where date(created) is not '2255-03-14' and exists (select 1 from Job)
-    select count(*) from Job where coalesce(unixepoch(due) * 1000, due) = due and datetime(began) is null
-    select count(*) from Job where coalesce(date(began), date(began / 1000, 'unixepoch', '+1 day')) > date(began)
-    select date(created) from (select 2458849.5 + id * 0 created from Job) limit 1
-    select count(*) from other o, Job j where o.created < current_timestamp
-    select count(*) from other where created < current_timestamp""";
-
-        assertThat(observeNew("integer", false, "create table other as select 9000000000000 created", statements))
-                .map(line -> line.replaceFirst(".*[= ]", ""))
-                .containsExactly(
-                        "19]",
-                        "1]",
-                        "2]",
-                        "2]",
-                        "2]",
-                        "2]",
-                        "0]",
-                        "2]",
-                        "2]",
-                        "1]",
-                        "2]",
-                        "2]",
-                        "2020-01-01]",
-                        "2]",
-                        "1]");
-    }
-
-    @Test
-    void stopsConvertingAfterFactoryIsClosed() throws SQLException {
-        String count = "select count(*) n from Job where created < datetime('now', '-1 day')";
-        assertThat(observeNew("integer", false, "select 1", count))
-                .singleElement(STRING)
-                .endsWith("[n=0]");
-
-        try (Connection connection = database("false.db", "integer").getConnection()) {
-            assertThat(run(connection, count)).isEqualTo("[n=2]");
-        }
-    }
-
-    @Test
-    void warnsOnceIfEmptyColumnGetsCurrentTimeInDriversForm() {
+    void keepsNumbersInColumnThatEntitiesHaveFilledAndWarnsOnce() {
         try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
             factory.inTransaction(session -> {
                 persist(session, 1);
-                run(session, "update Job set began = current_timestamp");
+                persist(session, 2);
+                session.find(Job.class, 1).began = LocalDateTime.of(2020, 1, 31, 0, 0);
                 run(session, "update Job set began = coalesce(began, current_timestamp)");
-                assertThat(run(session, "!select typeof(created), typeof(began) from Job"))
-                        .endsWith("[[integer, integer]]");
+                run(session, "update Job set began = current_timestamp");
+                assertThat(run(session, "!select distinct typeof(created), typeof(began) from Job"))
+                        .endsWith("[[text, integer]]");
             });
         }
 
@@ -545,7 +389,7 @@ class HibernateUpgradeTest {
                 run(session, "update Job set ended = coalesce(ended, began)");
 
                 assertThat(run(session, "!select typeof(created), typeof(ended) from Job"))
-                        .endsWith("[[integer, text], [integer, integer]]");
+                        .endsWith("[[integer, text], [integer, text]]");
                 assertThat(run(session, "select ended from Job where id = 1")).endsWith("[2020-01-31T21:30]");
                 assertThat(run(session, "select id from Job order by ended")).endsWith("[1, 2]");
             });

@@ -61,7 +61,6 @@ public final class DialectSelection implements ServiceContributor {
                 settings.putIfAbsent("hibernate.id.optimizer.pooled.preferred", IdBlocks.class.getName());
                 return QuorliteDialect.of(
                         info,
-                        info.getDatabaseMetadata().getURL(),
                         info.getDatabaseMetadata()
                                 .getConnection()
                                 .unwrap(SessionConnection.class)

@@ -51,13 +51,16 @@ public final class MappingCheck implements Integrator {
         }
         JdbcServices services = factory.getJdbcServices();
         Supplier<DateColumns> columns = () -> ((QuorliteDialect) services.getDialect()).dateColumns();
-        Check dates = connection -> columns.get().sample(connection, model.collectTableMappings());
+        Check dates = connection -> columns.get().sample(connection);
         boolean dropsTables = schemaActionIs(factory, "hibernate.hbm2ddl.auto", "create|create-drop|truncate")
                 || schemaActionIs(factory, JPA_ACTION, "drop-and-create|create-drop|truncate");
         boolean loadsScript = Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION)
                 .anyMatch(key -> schemaActionIs(factory, key, "create|create-only|populate"));
         boolean updates =
                 Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION).anyMatch(key -> schemaActionIs(factory, key, "update"));
+        if (isQuorlite) {
+ columns.get().map(model);
+}
         if (isQuorlite && !dropsTables) {
             run(dates, services, true); // Hibernate translates the entities' inserts before it calls an observer
         }
@@ -72,14 +75,7 @@ public final class MappingCheck implements Integrator {
                     run(connection -> checkConstraints(connection, model), services, true);
                 }
                 if (isQuorlite) {
-                    columns.get().nativeDates().open();
-                }
-            }
-
-            @Override
-            public void sessionFactoryClosed(SessionFactory closed) {
-                if (isQuorlite) {
-                    columns.get().nativeDates().close();
+                    factory.getMappingMetamodel().forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(attribute -> columns.get().map(attribute)));
                 }
             }
         });

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.cte.CteTableGroup;
 import org.hibernate.sql.ast.tree.expression.CaseSearchedExpression;
@@ -24,30 +25,23 @@ final class MixedDates {
     /** The functions that return one of their arguments. */
     static final Set<String> CHOICES = Set.of("coalesce", "ifnull", "nullif", "least", "greatest", "min", "max");
 
-    private final Set<String> columns;
+    private final DateColumns columns;
     private final Map<String, String> tablesByAlias = new HashMap<>();
     private final Set<String> derivedAliases = new HashSet<>();
 
     MixedDates(DateColumns columns) {
-        this.columns = columns.mixed();
+        this.columns = columns;
     }
 
     /** Records the aliases of a query's tables. */
     void enter(QuerySpec query) {
-        if (!columns.isEmpty() && query.getFromClause() != null) {
+        if (query.getFromClause() != null) {
             query.getFromClause().visitRoots(this::enter);
         }
     }
 
     void enter(NamedTableReference table) {
         tablesByAlias.put(table.getIdentificationVariable(), table.getTableExpression());
-    }
-
-    /** Returns whether one of the tables that the query has named so far has a mixed column. */
-    boolean hasMixedTable() {
-        return tablesByAlias.values().stream()
-                .map(table -> DateColumns.name(table, ""))
-                .anyMatch(prefix -> columns.stream().anyMatch(column -> column.startsWith(prefix)));
     }
 
     static boolean isCase(SqlAstNode node) {
@@ -69,7 +63,30 @@ final class MixedDates {
 
     /** Returns whether an expression may yield such text. */
     boolean includes(@Nullable SqlAstNode node) {
-        if (columns.isEmpty() || !(node instanceof Expression expression)) {
+        return reads(node, columns::isMixed);
+    }
+
+    /** Returns whether an expression may yield such text, or reads a column that was empty at the start. */
+    boolean mayInclude(SqlAstNode node) {
+        return reads(node, columns::mayBeMixed);
+    }
+
+    /** Returns whether an expression's values need a conversion before they are sorted. */
+    boolean hasBothForms(SqlAstNode node) {
+        if (node instanceof SqlSelectionExpression selected) {
+            return hasBothForms(selected.getSelection().getExpression());
+        }
+        ColumnReference column = node instanceof Expression expression ? expression.getColumnReference() : null;
+        return column == null || isComputed(column) ? includes(node) : reads(node, columns::mayHaveBothForms);
+    }
+
+    private boolean isComputed(ColumnReference column) {
+        return column.isColumnExpressionFormula() || derivedAliases.contains(column.getQualifier());
+    }
+
+    /** Returns whether an expression may yield the value of a column whose name passes a test. */
+    private boolean reads(@Nullable SqlAstNode node, Predicate<String> test) {
+        if (!(node instanceof Expression expression)) {
             return false;
         }
         DateExpressions.Kind kind = DateExpressions.Kind.of(node);
@@ -77,31 +94,27 @@ final class MixedDates {
             return false;
         }
         if (node instanceof SqlSelectionExpression selected) {
-            return includes(selected.getSelection().getExpression());
+            return reads(selected.getSelection().getExpression(), test);
         }
         if (node instanceof SelectStatement query) {
             enter(query.getQuerySpec());
-            return includes(query.getQuerySpec()
+            return reads(query.getQuerySpec()
                     .getSelectClause()
                     .getSqlSelections()
-                    .get(0)
-                    .getExpression());
+                    .get(0).getExpression(), test);
         }
         if (node instanceof FunctionExpression call) {
             return (CHOICES.contains(call.getFunctionName())
                             || call.getFunctionName().equals("timestampadd"))
-                    && call.getArguments().stream().anyMatch(this::includes);
+                    && call.getArguments().stream().anyMatch(argument -> reads(argument, test));
         }
         ColumnReference column = expression.getColumnReference();
-        if (column == null) {
-            return isCase(node);
-        }
-        if (column.isColumnExpressionFormula() || derivedAliases.contains(column.getQualifier())) {
-            return true;
+        if (column == null || isComputed(column)) {
+            return (column != null || isCase(node)) && columns.names().stream().anyMatch(test);
         }
         String table = tablesByAlias.get(column.getQualifier());
         return table == null || table.startsWith("(") // unknown, or a union of subclasses
-                ? columns.stream().anyMatch(known -> known.endsWith(DateColumns.name("", column.getColumnExpression())))
-                : columns.contains(DateColumns.name(table, column.getColumnExpression()));
+                ? columns.names().stream().filter(test).anyMatch(known -> known.endsWith(DateColumns.name("", column.getColumnExpression())))
+                : test.test(DateColumns.name(table, column.getColumnExpression()));
     }
 }

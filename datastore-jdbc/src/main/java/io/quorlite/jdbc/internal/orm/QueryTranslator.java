@@ -91,7 +91,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(),
                 this::operand,
                 false,
-                mixed::hasMixedTable);
+                zone == null ? ZoneId.systemDefault() : zone.toZoneId());
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
@@ -132,13 +132,23 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         }
         neededKinds.put(value, kind);
         String column = target instanceof ColumnReference reference && statement instanceof MutationStatement mutation
-                ? DateColumns.name(mutation.getTargetTable().getTableExpression(), reference.getColumnExpression())
+                ? columns.target(mutation.getTargetTable().getTableExpression(), reference.getColumnExpression())
                 : targets.get(target);
         if (column != null) {
             targets.put(value, column);
             if (!MixedDates.isCase(value) && mixed.includes(value)) {
-                columns.addMixed(column);
+                discardPlansIf(columns.addMixed(column));
             }
+            if (!DateExpressions.derivesFromNow(value)) {
+                discardPlansIf(columns.addBound(column));
+            }
+        }
+    }
+
+    /** Makes Hibernate translate its cached queries again, because a column gets values in a second form. */
+    private void discardPlansIf(boolean outdated) {
+        if (outdated) {
+            getSessionFactory().getQueryEngine().getInterpretationCache().close(); // only empties the cache
         }
     }
 
@@ -150,18 +160,27 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             return null;
         }
         if (DateExpressions.derivesFromNow(value)) {
-            return columns.takesCurrentTimeAsText(column) ? dates.asUtcText(kind, value) : null;
+            String text = currentText(column, kind, value);
+            // Entities may have filled a column that was empty at the start.
+            return text != null && columns.isEmpty(column)
+                    ? "iif(%s,%s,%s)".formatted(columns.hasOnlyDriversForm(column), dates.as(kind, value), text)
+                    : text;
         }
         // The zone of stored text is unknown, so the result of arithmetic stays text, as a copy does.
         return value instanceof FunctionExpression call
                         && call.getFunctionName().equals("timestampadd")
                         && mixed.includes(call)
-                ? "iif(%s,%s,%s)"
-                        .formatted(
-                                dates.isForeignText(operand(DateExpressions.baseOf(call))),
-                                dates.asForeignText(kind, value),
-                                dates.as(kind, value))
+                ? dates.inFormOfBase(kind, value)
                 : null;
+    }
+
+    /** Returns {@link DateExpressions#currentText}, or null if the column takes the driver's form. */
+    private @Nullable String currentText(String column, Kind kind, @Nullable SqlAstNode value) {
+        if (!columns.takesCurrentTimeAsText(column)) {
+            return null;
+        }
+        discardPlansIf(columns.addMixed(column));
+        return kind == Kind.UTC_TIME ? "current_timestamp" : dates.currentText(kind, value, columns.hasPlainText(column));
     }
 
     /** Prepares a value that a conditional expression may return. */
@@ -199,7 +218,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         SqlTuple tuple = SqlTupleContainer.getSqlTuple(sort.getSortExpression());
         for (Expression key : tuple == null ? List.of(sort.getSortExpression()) : tuple.getExpressions()) {
             // A union can sort only by its result columns.
-            if (mixed.includes(key) && getQueryPartStack().getCurrent() instanceof QuerySpec) {
+            if (mixed.hasBothForms(key) && getQueryPartStack().getCurrent() instanceof QuerySpec) {
                 sortKeys.add(
                         isColumn(key) && !(key instanceof SqlSelectionExpression) ? key.getColumnReference() : key);
             }
@@ -256,7 +275,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                         && call instanceof AggregateFunctionExpression aggregate
                         && aggregate.getFilter() == null
                         && !windowed.contains(call)
-                        && mixed.includes(call)) {
+                        && mixed.hasBothForms(arguments.get(0))) {
                     sql = dates.extreme(call.getFunctionName(), kind, arguments.get(0));
                 }
             } else if (call.getFunctionName().equals("locate") && arguments.size() == 3) {
@@ -324,9 +343,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     public void visitColumnWriteFragment(ColumnWriteFragment value) {
         Kind kind = Kind.of(value);
         if (kind != null
-                && getDialect().currentTimestamp().equals(value.getFragment())
-                && !columns.takesCurrentTimeAsText(columnOf(value))) {
-            append(dates.now(kind));
+                && getDialect().currentTimestamp().equals(value.getFragment())) {
+            String text = currentText(columnOf(value), kind, null);
+            append(text == null ? dates.now(kind) : text);
         } else {
             super.visitColumnWriteFragment(value);
         }
@@ -418,6 +437,13 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                             .collect(Collectors.joining(",", list.isNegated() ? " not in (" : " in (", ")")));
             return;
         }
+        Kind kind = Kind.of(list.getTestExpression());
+        if (kind != null && mixed.includes(list.getTestExpression()) && list.getListExpressions().stream().noneMatch(mixed::includes)) {
+            append(dates.as(kind, list.getTestExpression())
+                    + list.getListExpressions().stream().map(this::operand)
+                            .collect(Collectors.joining(",", list.isNegated() ? " not in (" : " in (", ")")));
+            return;
+        }
         ColumnReference column = list.getTestExpression().getColumnReference();
         if (column == null || column.isColumnExpressionFormula()) {
             list.getListExpressions().forEach(this::markNumber);
@@ -439,13 +465,15 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         DateExpressions comparison = dates.comparing(sides);
         Supplier<String> converted = () -> format.formatted(
                 sides.stream().map(side -> comparison.as(Kind.INSTANT, side)).toArray());
-        boolean isMixed = sides.stream().flatMap(DateExpressions::partsOf).anyMatch(mixed::includes);
+        // A join needs its index, so it is converted only if a column is known to be mixed.
+        boolean isJoin = format.equals("%s=%s") && sides.stream().noneMatch(side -> side instanceof SqmParameterInterpretation || side instanceof QueryLiteral);
+        boolean isMixed = sides.stream().flatMap(DateExpressions::partsOf).anyMatch(isJoin ? mixed::includes : mixed::mayInclude);
         if (isMixed
                 && (!dates.storage().isNumeric()
                         || sides.stream()
                                 .filter(side -> !isColumn(side))
                                 .flatMap(DateExpressions::partsOf)
-                                .anyMatch(mixed::includes))) {
+                                .anyMatch(mixed::mayInclude))) {
             append(converted.get());
             return true;
         }

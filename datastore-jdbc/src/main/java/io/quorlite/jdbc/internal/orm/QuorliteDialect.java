@@ -36,18 +36,18 @@ final class QuorliteDialect extends SQLiteDialect {
     private final DateStorage dates;
     private final DateColumns dateColumns;
 
-    private QuorliteDialect(DialectResolutionInfo info, String url, DateStorage dates) {
+    private QuorliteDialect(DialectResolutionInfo info, DateStorage dates) {
         super(info);
         this.dates = dates;
-        this.dateColumns = new DateColumns(url, dates);
+        this.dateColumns = new DateColumns(dates);
     }
 
     /**
      * Returns the dialect as a plain {@code Dialect}, so that the JVM can verify the caller without the community's
      * jar.
      */
-    static Dialect of(DialectResolutionInfo info, String url, DateStorage dates) {
-        return new QuorliteDialect(info, url, dates);
+    static Dialect of(DialectResolutionInfo info, DateStorage dates) {
+        return new QuorliteDialect(info, dates);
     }
 
     DateColumns dateColumns() {

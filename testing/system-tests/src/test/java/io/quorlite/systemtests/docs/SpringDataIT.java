@@ -86,7 +86,7 @@ class SpringDataIT {
 
         String output = Files.readString(folder.resolve("out"));
         assertThat(output.lines().filter(line -> line.contains("WARN")))
-                .allMatch(line -> line.contains("gets the current time as date_class="));
+                .allMatch(line -> line.contains("gets the current time as text"));
         assertThat(output)
                 .doesNotContain("DIFFERENT")
                 .contains("compared ", "\nSlice uses QuorliteDataSource", "UnreplacedSlice uses QuorliteDataSource")

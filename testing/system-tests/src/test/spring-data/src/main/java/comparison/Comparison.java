@@ -59,7 +59,9 @@ public class Comparison {
             throws IOException, SQLException {
         try (Connection iso = DriverManager.getConnection(url + "?connectTimeout=60&date_class=iso")) {
             iso.createStatement().execute("UPDATE item SET starts = datetime(starts / 1000, 'unixepoch') WHERE id = 1");
-            iso.createStatement().execute(script.replace("created", "starts"));
+            for (String column : List.of("starts", "touched", "touched_here")) {
+                iso.createStatement().execute(script.replace("created", column));
+            }
             Calendar local = Calendar.getInstance();
             Calendar utc = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
             DateConversion.convert(iso, "item", "born", JDBCType.DATE, local);

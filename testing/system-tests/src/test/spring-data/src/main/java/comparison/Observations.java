@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -154,6 +155,12 @@ final class Observations {
                 () -> entities.createQuery("select count(*) from Item where shiftedTime = ?1")
                         .setParameter(1, find(1).shiftedTime)
                         .getResultList());
+        observe("generated timestamp", () -> List.of(
+                Duration.between(find(1).touchedHere, LocalDateTime.now()).toHours(),
+                entities.createQuery("select id from Item where id = 1 and touchedHere in ?1 and touched = ?2")
+                        .setParameter(1, List.of(WINTER, find(1).touchedHere))
+                        .setParameter(2, find(1).touched)
+                        .getResultList()));
         observe("[Checks] length", () -> save(new Item("x".repeat(21), 7, "1", WINTER)).name);
         observe("[Offsets] kept", () -> find(1).shiftedTime.getOffset().getId());
         observe(
@@ -163,7 +170,7 @@ final class Observations {
                                 .executeUpdate(),
                         query("where expires < current_timestamp")));
         observe(
-                "native comparison with the current time",
+                "[Native SQL] comparison with the current time",
                 () -> beans.getBean(JdbcTemplate.class)
                         .queryForList(
                                 "select name from item where expires < current_timestamp and id not in (4, 5) order by id",
