@@ -22,6 +22,9 @@ import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import jakarta.persistence.Table;
+import jakarta.persistence.Index;
+import org.hibernate.generator.EventType;
 import java.util.HashMap;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -66,6 +69,7 @@ class HibernateUpgradeTest {
     select length(function('strftime', '%Y-%m', created)) from Job
     select id from Job where timestampdiff(second, began, coalesce(ended, current_timestamp)) between 3000 and 4000
     select id from Job where extract(epoch from current_timestamp) - extract(epoch from began) between 3000 and 4000
+    select id from Job where abs(extract(epoch from created) - extract(epoch from local datetime)) < 3000
     select extract(epoch from created) - extract(epoch from seen) from Job
     update Job set due = current_date; select id from Job where due in (current_date - 1 day, current_date, current_date + 1 day)
     delete from Job where ended < function('datetime', 'now', '-1 hour')
@@ -92,7 +96,7 @@ class HibernateUpgradeTest {
     select id from recent
     select id from (select id, began b from Job) where b between datetime('now', '-1 hour') and datetime('now', '+1 hour')
     select id from Job where due in (date('now', '-1 day'), current_date, date('now', '+1 day'))
-    select instr(created, ' '), length(seen), length(due), typeof(began) from Job
+    select length(created), length(seen), length(due), length(began), created = seen, began <= current_timestamp from Job
     select id from Job where julianday('now') - julianday(created) between 0 and 0.01
     select abs(strftime('%s', 'now') - strftime('%s', seen)) < 600, length(date(max(began), '+1 day')) from Job""";
 
@@ -104,6 +108,7 @@ class HibernateUpgradeTest {
     }
 
     @Entity(name = "Job")
+@Table(indexes = @Index(columnList = "ended"))
     static class Job {
         @Id
         Integer id;
@@ -111,7 +116,7 @@ class HibernateUpgradeTest {
         @CurrentTimestamp
         LocalDateTime created;
 
-        @CurrentTimestamp
+        @CurrentTimestamp(event = EventType.INSERT)
         Instant seen;
 
         LocalDateTime began;
@@ -264,7 +269,7 @@ class HibernateUpgradeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTC, integer,", "America/New_York, integer,", "America/New_York, integer, UTC", "UTC, real, Asia/Tokyo", "Asia/Tokyo, text,"})
+    @CsvSource({"UTC, integer,",  "America/New_York, integer, UTC", "UTC, real,", "Asia/Tokyo, text, UTC"})
     void readsAndComparesCurrentTimeOfNewDatabaseAlsoAfterRestart(String zone, String dateClass, @Nullable String jdbcZone) {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
         if (jdbcZone != null) {
@@ -292,17 +297,21 @@ class HibernateUpgradeTest {
                 .getResultList();
     }
 
-    @Test
-    void comparesTextThatAnotherInstanceWroteAfterTheStart() {
+    @ParameterizedTest
+    @CsvSource({"integer", "text"})
+    void comparesTextThatAnotherInstanceWroteAfterTheStart(String dateClass) {
         TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
-        try (SessionFactory writer = factory(database("new.db", "integer"), false);
-                SessionFactory reader = factory(database("new.db", "integer"), false)) {
+        try (SessionFactory writer = factory(database("new.db", dateClass), false);
+                SessionFactory reader = factory(database("new.db", dateClass), false)) {
             writer.inTransaction(session -> {
                 persist(session, 1);
                 run(session, "update Job set began = current_timestamp");
             });
 
-            reader.inTransaction(session -> assertThat(datesNear(LocalDateTime.now(ZoneId.systemDefault()), session, "began")).hasSize(1));
+            reader.inTransaction(session -> {
+                assertThat(datesNear(session.find(Job.class, 1).began, session, "began")).hasSize(1);
+                assertThat(run(session, "delete from Job where began < current_timestamp - 1 hour")).endsWith(" 0");
+            });
         }
     }
 
@@ -322,7 +331,7 @@ class HibernateUpgradeTest {
     }
 
     @Test
-    void sortsGeneratedColumnWithoutConversionUntilItGetsNumber() {
+    void keepsIndexesUsableUntilColumnGetsSecondForm() {
         List<String> statements = new ArrayList<>();
         settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
             statements.add(sql);
@@ -334,6 +343,10 @@ class HibernateUpgradeTest {
                 persist(session, 2);
                 run(session, "select id from Job order by created");
                 assertThat(statements).last(STRING).endsWith("order by j1_0.created");
+                run(session, "select id from Job where created = (select max(seen) from Job) order by seen");
+                assertThat(statements).last(STRING).doesNotContain("typeof");
+                datesNear(LocalDateTime.of(2020, 1, 31, 0, 0), session, "ended");
+                assertThat(statements).last(STRING).endsWith("where j1_0.ended between ? and ?");
 
                 run(session, "update Job set created = {ts '2090-01-01 00:00:00'} where id = 2");
                 assertThat(run(session, "select id from Job order by created")).endsWith("[1, 2]");

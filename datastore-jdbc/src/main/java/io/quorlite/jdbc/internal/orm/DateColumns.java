@@ -20,6 +20,7 @@ import org.hibernate.mapping.Column;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Table;
 import org.hibernate.metamodel.mapping.AttributeMapping;
+import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ final class DateColumns {
 
     private final Set<String> withDriversForm = ConcurrentHashMap.newKeySet();
     private final Set<String> withText = ConcurrentHashMap.newKeySet();
-    private final Set<String> withZoneSuffix = ConcurrentHashMap.newKeySet();
+    private final Set<String> indexed = ConcurrentHashMap.newKeySet();
     private final Set<String> mixed = ConcurrentHashMap.newKeySet();
     private final Set<String> generated = ConcurrentHashMap.newKeySet();
     private final Set<String> bound = ConcurrentHashMap.newKeySet();
@@ -80,9 +81,11 @@ final class DateColumns {
         return mixed.contains(name);
     }
 
-    /** Returns whether a column is mixed, or was empty, so that a script or another instance may have written text. */
-    boolean mayBeMixed(String name) {
-        return isMixed(name) || (storage.isNumeric() && isEmpty(name));
+    /**
+     * Returns whether a comparison checks an empty column for text, which a script or another instance may write after the start. The check would keep SQLite from using an index's range.
+     */
+    boolean checksForText(String name) {
+        return storage.isNumeric() && isEmpty(name) && !indexed.contains(name);
     }
 
     /** Returns whether a mixed column may also hold the driver's form, so that its stored values do not sort. */
@@ -92,11 +95,6 @@ final class DateColumns {
 
     boolean isEmpty(String name) {
         return queries.containsKey(name) && !withText.contains(name) && !withDriversForm.contains(name);
-    }
-
-    /** Returns whether a column has text without a zone, which new values must match. */
-    boolean hasPlainText(String name) {
-        return withText.contains(name) && !withZoneSuffix.contains(name);
     }
 
     /** Records that a statement may write text to a column. Returns true if that outdates translated queries. */
@@ -115,8 +113,8 @@ final class DateColumns {
             return false;
         }
         if (warned.add(name)) {
-            MappingCheck.warn("column " + name + " gets the current time as text unless it has dates in date_class="
-                    + storage.dateClass() + ", so queries may be slow or wrong;"
+            MappingCheck.warn("column " + name + " gets the current time as text in UTC unless it has dates in date_class="
+                    + storage.dateClass() + ". A local date or time then reads it unconverted, and queries may be slow or wrong;"
                     + " use date_class=iso as docs/guides/spring.md describes");
         }
         return true;
@@ -138,19 +136,12 @@ final class DateColumns {
                 }
             }
         }
-        // An optimistic lock compares its columns with parameters, so it fails on text.
+        // Hibernate compares a version with a parameter, so an update would fail on text.
         for (PersistentClass entity : model.getEntityBindings()) {
-            Table table = entity.getTable();
             if (entity.isVersioned()) {
-                entity.getVersion().getColumns().forEach(column -> requireDriversForm(table, column));
-            } else if (entity.getOptimisticLockStyle().isAllOrDirty()) {
-                table.getColumns().forEach(column -> requireDriversForm(table, column));
+                entity.getVersion().getColumns().forEach(column -> withDriversForm.add(name(entity.getTable().getName(), column.getName())));
             }
         }
-    }
-
-    private void requireDriversForm(Table table, Column column) {
-        withDriversForm.add(name(table.getName(), column.getName()));
     }
 
     private static @Nullable Kind kindOf(Column column) {
@@ -160,7 +151,7 @@ final class DateColumns {
     }
 
     /** Records whether the database generates all values of an attribute, or the entity binds some. */
-    void map(AttributeMapping attribute) {
+    void map(EntityPersister entity, AttributeMapping attribute) {
         if (attribute.isPluralAttributeMapping()) {
             return;
         }
@@ -168,7 +159,7 @@ final class DateColumns {
         boolean inDatabase = generator != null && generator.generatedOnExecution();
         attribute.forEachSelectable((index, column) -> {
             boolean binds = (column.isInsertable() && !(inDatabase && generator.generatesOnInsert()))
-                    || (column.isUpdateable() && !(inDatabase && generator.generatesOnUpdate()));
+                    || (column.isUpdateable() && entity.getPropertyUpdateability()[attribute.getStateArrayPosition()] && !(inDatabase && generator.generatesOnUpdate()));
             (binds ? bound : generated).add(name(column.getContainingTableExpression(), column.getSelectionExpression()));
         });
     }
@@ -178,7 +169,7 @@ final class DateColumns {
         return storage.isNumeric()
                 ? "v > ''"
                 : DateExpressions.recognizesUtcText(storage)
-                        ? "v < '' OR rtrim(v, 'Z') IN (datetime(v), date(v), time(v))"
+                        ? "v < '' OR v IN (datetime(v), date(v), time(v))"
                         : "v < ''";
     }
 
@@ -187,7 +178,7 @@ final class DateColumns {
         for (String name : names()) {
             for (String order : List.of("", "ORDER BY rowid DESC")) {
                 try (PreparedStatement query = connection.prepareStatement(
-                        "SELECT min(%1$s) = 0, max(%1$s), max(v LIKE '%%Z') FROM (%2$s %3$s LIMIT %4$s)"
+                        "SELECT min(%1$s) = 0, max(%1$s) FROM (%2$s %3$s LIMIT %4$s)"
                                 .formatted(mismatch(), queries.get(name), order, SAMPLE_ROWS))) {
                     ResultSet found = query.executeQuery();
                     found.next();
@@ -197,12 +188,18 @@ final class DateColumns {
                     if (found.getBoolean(2)) {
                         foundMismatch(name);
                     }
-                    if (found.getBoolean(3)) {
-                        withZoneSuffix.add(name);
-                    }
                 } catch (SQLSyntaxErrorException missing) {
                     break; // the table has no rowid, or the table or column is created later
                 }
+            }
+        }
+    }
+
+    void findIndexes(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(
+                "SELECT t.name, c.name FROM sqlite_schema t, pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE t.type = 'table'")) {
+            for (ResultSet found = query.executeQuery(); found.next(); ) {
+                indexed.add(name(found.getString(1), found.getString(2)));
             }
         }
     }

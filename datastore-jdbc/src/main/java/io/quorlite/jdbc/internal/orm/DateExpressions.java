@@ -5,6 +5,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.TimeZone;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,17 +27,18 @@ import org.jspecify.annotations.Nullable;
  * The translation of a query's date expressions to the connection's {@code date_class}.
  *
  * @param localZone the zone in which Hibernate and the driver store times without an offset
+ * @param textZone the zone in which Hibernate reads a timestamp from text
  * @param operands returns the SQL that stands for an expression which this class does not translate
  * @param utcText whether a timestamp in the form of SQLite's {@code current_timestamp} is in UTC. The driver reads such
  *     text as a local time
- * @param textZone the zone in which Hibernate reads a time or timestamp from text without a zone
+ * @param readsMixedTable whether the query has a table with such text, so that an epoch counts in UTC as in release 0.5
  */
 record DateExpressions(
         DateStorage storage,
-        ZoneId localZone,
+        ZoneId localZone, ZoneId textZone,
         Function<SqlAstNode, String> operands,
         boolean utcText,
-        ZoneId textZone) {
+        BooleanSupplier readsMixedTable) {
     private static final Pattern NOW =
             Pattern.compile("(current_|local_?|offset_)(date|time|timestamp|datetime)|(current_)?instant");
 
@@ -74,7 +76,7 @@ record DateExpressions(
 
     /** Returns the translation for text that a column default or release 0.5 wrote as the current time. */
     DateExpressions withUtcText() {
-        return new DateExpressions(storage, localZone, operands, recognizesUtcText(storage), textZone);
+        return new DateExpressions(storage, localZone, textZone, operands, recognizesUtcText(storage), readsMixedTable);
     }
 
     /**
@@ -105,8 +107,8 @@ record DateExpressions(
     }
 
     /** Returns the condition that a value is text which the driver did not write. */
-    private String isForeignText(String value) {
-        return storage.isNumeric() ? "typeof(" + value + ")='text'" : "rtrim(" + value + ",'Z')=datetime(" + value + ")";
+    String isForeignText(String value) {
+        return storage.isNumeric() ? "typeof(" + value + ")='text'" : value + "=datetime(" + value + ")";
     }
 
     /** Translates {@code min} or {@code max} of values in two forms. The result keeps its stored form. */
@@ -118,48 +120,16 @@ record DateExpressions(
                 .formatted(function, withUtcText().as(kind, argument), other, text);
     }
 
-    /** Returns the result of date arithmetic in the form of the date to which it adds. */
-    String inFormOfBase(Kind kind, SqlAstNode sum) {
-        String base = operands.apply(baseOf(sum));
-        String text = readableText(kind, zone -> millis(sum, zone));
-        if (kind == Kind.TIMESTAMP) {
-            text = "iif(%s,%s||'Z',%s)".formatted(hasZoneSuffix(base), asUtcText(kind, sum), text);
-        }
-        return "iif(%s,%s,%s)".formatted(isForeignText(base), text, as(kind, sum));
-    }
-
-    private static String hasZoneSuffix(String value) {
-        return value + " like '%Z'";
-    }
-
-    /**
-     * Returns the text to store for the current time.
-     *
-     * @param node an expression that derives from the current time; null for a {@code CurrentTimestamp} attribute
-     * @param plain whether to omit the suffix Z, without which Hibernate reads a timestamp as a local time
-     */
-    String currentText(Kind kind, @Nullable SqlAstNode node, boolean plain) {
-        boolean readsLocalTime = !textZone(kind).normalized().equals(ZoneOffset.UTC);
-        if (isTimestamp(kind) && (node == null || isTimestamp(Kind.of(node)))) {
-            String utc = node == null ? "current_timestamp" : asUtcText(kind, node);
-            return readsLocalTime && !plain ? "(" + utc + "||'Z')" : utc;
-        }
-        if (kind == Kind.TIME && (node != null || !textZone.equals(localZone))) {
-            return readableText(kind, zone -> node == null ? DateSql.now(zone) : millis(node, zone));
-        }
-        return node == null ? foreignText(Kind.TIMESTAMP, DateSql.now(textZone(kind))) : asUtcText(kind, node);
-    }
-
-    /** Returns a value as SQLite's text, in the zone in which Hibernate reads that text. */
-    private String readableText(Kind kind, Function<ZoneId, String> millisIn) {
-        return foreignText(kind, DateSql.shift(cut(kind, millisIn.apply(zone(kind))), zone(kind), textZone(kind)));
+    /** Returns a value in the text form of SQLite's date functions, without a change of its zone. */
+    String asForeignText(Kind kind, SqlAstNode node) {
+        return foreignText(kind, millis(node, textZone(Kind.of(node))));
     }
 
     /** Returns a value that derives from the current time as SQLite's text, in which a timestamp is in UTC. */
-    private String asUtcText(Kind kind, SqlAstNode node) {
+    String asUtcText(Kind kind, SqlAstNode node) {
         return isTimestamp(kind) && isTimestamp(Kind.of(node))
                 ? foreignText(kind, millis(node, ZoneOffset.UTC))
-                : foreignText(Kind.of(node) == Kind.DATE ? Kind.DATE : kind, local(node));
+                : asForeignText(Kind.of(node) == Kind.DATE ? Kind.DATE : kind, node);
     }
 
     private static String foreignText(Kind kind, String millis) {
@@ -245,7 +215,7 @@ record DateExpressions(
     }
 
     /** Returns the date to which nested arithmetic adds. */
-    private static SqlAstNode baseOf(SqlAstNode node) {
+    static SqlAstNode baseOf(SqlAstNode node) {
         return nameOf(node).equals("timestampadd") ? baseOf(argument(node, 2)) : node;
     }
 
@@ -295,7 +265,14 @@ record DateExpressions(
             return as(kind, call);
         }
         return switch (name) {
-            case "extract" -> DateSql.extract(unitOf(call), unitOf(call).equals("EPOCH") ? epoch(argument(call, 1)) : local(argument(call, 1)));
+            case "extract" -> {
+                SqlAstNode source = argument(call, 1);
+boolean hasOffset = isNow(source) && !nameOf(source).startsWith("local");
+ boolean isUtc =
+                        (hasOffset || readsMixedTable.getAsBoolean()) && unitOf(call).equals("EPOCH") && isTimestamp(Kind.of(source));
+                yield DateSql.extract(
+                        unitOf(call), isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : local(source));
+            }
             case "format", "strftime", "date", "time", "datetime", "julianday", "unixepoch" -> {
                 FunctionExpression function = (FunctionExpression) call;
                 if (function.getArguments().size() == 2 && argument(call, 1) instanceof Format pattern) {
@@ -320,20 +297,6 @@ record DateExpressions(
                         : null;
             default -> null;
         };
-    }
-
-    /**
-     * Returns the milliseconds of an epoch. A local time counts as if it were in UTC, as on H2. The current timestamp
-     * counts in UTC, and so does its stored text.
-     */
-    private String epoch(SqlAstNode node) {
-        if (isNow(node)) {
-            return nameOf(node).startsWith("local") ? local(node) : millis(node, ZoneOffset.UTC);
-        }
-        if (Kind.of(node) != Kind.TIMESTAMP || !recognizesUtcText(storage)) {
-            return local(node);
-        }
-        return "iif(%s,%s,%s)".formatted(isForeignText(operands.apply(baseOf(node))), withUtcText().millis(node, ZoneOffset.UTC), local(node));
     }
 
     private static boolean hasDateArgument(FunctionExpression call) {
@@ -417,17 +380,12 @@ record DateExpressions(
             var unused = sortablePattern();
         }
         if (storage.isNumeric() && node instanceof SqmParameterInterpretation && typeOf(node) == SqlTypes.TIMESTAMP) {
-            return DateSql.shift(number(value), ZoneOffset.UTC, zone); // keeps the zone's transitions out of the SQL
+            return DateSql.shift(number(value), ZoneOffset.UTC, zone); // a number needs no SQL for text
         }
-        String parsed = DateSql.parse(value);
-        String text = kind == Kind.TIME && !textZone.equals(localZone)
-                ? DateSql.shift(cut(kind, DateSql.shift(cut(kind, parsed), textZone, localZone)), localZone, zone)
-                : DateSql.shift(cut(kind, parsed), textZone(kind), zone);
-        String utc = DateSql.shift(parsed, ZoneOffset.UTC, zone);
-        if (kind == Kind.TIMESTAMP && recognizesUtcText(storage) && !utc.equals(text)) {
-            text = utcText && storage.isNumeric()
-                    ? utc
-                    : "iif(%s,%s,%s)".formatted(utcText ? isForeignText(value) : hasZoneSuffix(value), utc, text);
+        String text = DateSql.shift(cut(kind, DateSql.parse(value)), textZone(kind), zone);
+        if (utcText && kind == Kind.TIMESTAMP) {
+            String utc = DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone);
+            text = storage.isNumeric() ? utc : "iif(" + isForeignText(value) + "," + utc + "," + text + ")";
         }
         if (!storage.isNumeric()) {
             return text;
@@ -451,7 +409,7 @@ record DateExpressions(
                 : NOW.matcher(nameOf(node)).matches() && isTimestamp(Kind.of(node));
     }
 
-    private static boolean isTimestamp(@Nullable Kind kind) {
+    static boolean isTimestamp(@Nullable Kind kind) {
         return kind == Kind.TIMESTAMP || kind == Kind.INSTANT;
     }
 
@@ -462,7 +420,7 @@ record DateExpressions(
     }
 
     private ZoneId textZone(@Nullable Kind kind) {
-        return kind == Kind.TIMESTAMP || kind == Kind.TIME ? textZone : zone(kind);
+        return kind == Kind.TIMESTAMP ? textZone : zone(kind);
     }
 
     private ZoneId zone(@Nullable Kind kind) {

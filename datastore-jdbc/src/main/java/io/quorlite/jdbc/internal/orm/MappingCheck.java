@@ -75,7 +75,8 @@ public final class MappingCheck implements Integrator {
                     run(connection -> checkConstraints(connection, model), services, true);
                 }
                 if (isQuorlite) {
-                    factory.getMappingMetamodel().forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(attribute -> columns.get().map(attribute)));
+                    run(columns.get()::findIndexes, services, true);
+factory.getMappingMetamodel().forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(attribute -> columns.get().map(entity, attribute)));
                 }
             }
         });

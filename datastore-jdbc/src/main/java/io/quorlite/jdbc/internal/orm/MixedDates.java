@@ -44,6 +44,13 @@ final class MixedDates {
         tablesByAlias.put(table.getIdentificationVariable(), table.getTableExpression());
     }
 
+    /** Returns whether one of the tables that the query has named so far has a mixed column. */
+    boolean hasMixedTable() {
+        return tablesByAlias.values().stream()
+                .map(table -> DateColumns.name(table, ""))
+                .anyMatch(prefix -> columns.names().stream().filter(columns::isMixed).anyMatch(column -> column.startsWith(prefix)));
+    }
+
     static boolean isCase(SqlAstNode node) {
         return node instanceof CaseSearchedExpression || node instanceof CaseSimpleExpression;
     }
@@ -66,9 +73,20 @@ final class MixedDates {
         return reads(node, columns::isMixed);
     }
 
-    /** Returns whether an expression may yield such text, or reads a column that was empty at the start. */
-    boolean mayInclude(SqlAstNode node) {
-        return reads(node, columns::mayBeMixed);
+    /** Returns whether an expression is a column that is {@linkplain DateColumns#checksForText checked for text}. */
+    boolean checksForText(Expression expression) {
+        ColumnReference column = expression.getColumnReference();
+        return column != null && !isComputed(column) && reads(expression, columns::checksForText);
+    }
+
+    /** Returns whether an expression reads a column that was empty at the start, and so may have got text since. */
+    boolean wasEmpty(SqlAstNode node) {
+        return reads(node, columns::isEmpty);
+    }
+
+    /** Returns whether an expression yields only text that the database has generated. */
+    boolean isGeneratedText(SqlAstNode node) {
+        return includes(node) && !hasBothForms(node);
     }
 
     /** Returns whether an expression's values need a conversion before they are sorted. */
@@ -76,8 +94,19 @@ final class MixedDates {
         if (node instanceof SqlSelectionExpression selected) {
             return hasBothForms(selected.getSelection().getExpression());
         }
+        if (node instanceof SelectStatement query) {
+            return hasBothForms(resultOf(query));
+        }
+        if (node instanceof FunctionExpression call && call.getFunctionName().matches("min|max") && call.getArguments().size() == 1) {
+            return hasBothForms(call.getArguments().get(0));
+        }
         ColumnReference column = node instanceof Expression expression ? expression.getColumnReference() : null;
         return column == null || isComputed(column) ? includes(node) : reads(node, columns::mayHaveBothForms);
+    }
+
+    private Expression resultOf(SelectStatement query) {
+        enter(query.getQuerySpec());
+        return query.getQuerySpec().getSelectClause().getSqlSelections().get(0).getExpression();
     }
 
     private boolean isComputed(ColumnReference column) {
@@ -97,11 +126,7 @@ final class MixedDates {
             return reads(selected.getSelection().getExpression(), test);
         }
         if (node instanceof SelectStatement query) {
-            enter(query.getQuerySpec());
-            return reads(query.getQuerySpec()
-                    .getSelectClause()
-                    .getSqlSelections()
-                    .get(0).getExpression(), test);
+return reads(resultOf(query), test);
         }
         if (node instanceof FunctionExpression call) {
             return (CHOICES.contains(call.getFunctionName())

@@ -4,6 +4,7 @@ import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.math.BigDecimal;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -89,9 +90,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         dates = new DateExpressions(
                 storage,
                 zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(),
-                this::operand,
-                false,
-                zone == null ? ZoneId.systemDefault() : zone.toZoneId());
+zone == null ? ZoneId.systemDefault() : zone.toZoneId(), this::operand, false, mixed::hasMixedTable);
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
@@ -160,7 +159,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             return null;
         }
         if (DateExpressions.derivesFromNow(value)) {
-            String text = currentText(column, kind, value);
+            String text = writesText(column) ? dates.asUtcText(kind, value) : null;
             // Entities may have filled a column that was empty at the start.
             return text != null && columns.isEmpty(column)
                     ? "iif(%s,%s,%s)".formatted(columns.hasOnlyDriversForm(column), dates.as(kind, value), text)
@@ -170,17 +169,15 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         return value instanceof FunctionExpression call
                         && call.getFunctionName().equals("timestampadd")
                         && mixed.includes(call)
-                ? dates.inFormOfBase(kind, value)
+                ? "iif(%s,%s,%s)".formatted(dates.isForeignText(operand(DateExpressions.baseOf(call))), dates.asForeignText(kind, value), dates.as(kind, value))
                 : null;
     }
 
-    /** Returns {@link DateExpressions#currentText}, or null if the column takes the driver's form. */
-    private @Nullable String currentText(String column, Kind kind, @Nullable SqlAstNode value) {
-        if (!columns.takesCurrentTimeAsText(column)) {
-            return null;
-        }
-        discardPlansIf(columns.addMixed(column));
-        return kind == Kind.UTC_TIME ? "current_timestamp" : dates.currentText(kind, value, columns.hasPlainText(column));
+    /** Returns whether this statement writes the current time to a column as text, which makes the column mixed. */
+    private boolean writesText(String column) {
+        boolean isText = columns.takesCurrentTimeAsText(column);
+        discardPlansIf(isText && columns.addMixed(column));
+        return isText;
     }
 
     /** Prepares a value that a conditional expression may return. */
@@ -275,7 +272,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                         && call instanceof AggregateFunctionExpression aggregate
                         && aggregate.getFilter() == null
                         && !windowed.contains(call)
-                        && mixed.hasBothForms(arguments.get(0))) {
+                        && mixed.hasBothForms(call)) {
                     sql = dates.extreme(call.getFunctionName(), kind, arguments.get(0));
                 }
             } else if (call.getFunctionName().equals("locate") && arguments.size() == 3) {
@@ -343,9 +340,8 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     public void visitColumnWriteFragment(ColumnWriteFragment value) {
         Kind kind = Kind.of(value);
         if (kind != null
-                && getDialect().currentTimestamp().equals(value.getFragment())) {
-            String text = currentText(columnOf(value), kind, null);
-            append(text == null ? dates.now(kind) : text);
+                && getDialect().currentTimestamp().equals(value.getFragment()) && !writesText(columnOf(value))) {
+append(dates.now(kind));
         } else {
             super.visitColumnWriteFragment(value);
         }
@@ -462,25 +458,32 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         if (kinds.size() < sides.size()) {
             return false;
         }
+        if (kinds.stream().allMatch(DateExpressions::isTimestamp)
+                && sides.stream().anyMatch(mixed::isGeneratedText)
+                && sides.stream().allMatch(side -> mixed.isGeneratedText(side) || DateExpressions.isNow(side))) {
+            // Comparing the stored text lets SQLite use an index.
+            append(format.formatted(sides.stream()
+                    .map(side -> DateExpressions.isNow(side) ? dates.asUtcText(Kind.INSTANT, side) : operand(side)).toArray()));
+            return true;
+        }
         DateExpressions comparison = dates.comparing(sides);
         Supplier<String> converted = () -> format.formatted(
                 sides.stream().map(side -> comparison.as(Kind.INSTANT, side)).toArray());
-        // A join needs its index, so it is converted only if a column is known to be mixed.
-        boolean isJoin = format.equals("%s=%s") && sides.stream().noneMatch(side -> side instanceof SqmParameterInterpretation || side instanceof QueryLiteral);
-        boolean isMixed = sides.stream().flatMap(DateExpressions::partsOf).anyMatch(isJoin ? mixed::includes : mixed::mayInclude);
+        boolean isMixed = sides.stream().flatMap(DateExpressions::partsOf).anyMatch(mixed::includes);
         if (isMixed
                 && (!dates.storage().isNumeric()
                         || sides.stream()
                                 .filter(side -> !isColumn(side))
                                 .flatMap(DateExpressions::partsOf)
-                                .anyMatch(mixed::mayInclude))) {
+                                .anyMatch(mixed::includes))) {
             append(converted.get());
             return true;
         }
         if (dates.storage().isNumeric()) {
             List<Expression> columns =
                     sides.stream().filter(QueryTranslator::isColumn).toList();
-            if (columns.isEmpty() || (!isMixed && sides.stream().noneMatch(FunctionExpression.class::isInstance))) {
+            boolean mayHaveText = isMixed || (columns.size() == 1 && mixed.checksForText(columns.get(0)));
+            if (columns.isEmpty() || (!mayHaveText && sides.stream().noneMatch(FunctionExpression.class::isInstance))) {
                 return false;
             }
             // SQL's current_timestamp writes text, which sorts after all numbers. Two ranges keep an index usable.
@@ -489,6 +492,11 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             append("(" + format.formatted(sides.stream().map(this::operand).toArray()) + " and (" + hasText
                     + ") is not true or (" + hasText + ") and "
                     + converted.get() + ")");
+            return true;
+        }
+        boolean differsFromUtcText = kinds.stream().anyMatch(kind -> kind == Kind.TIMESTAMP ? !dates.localZone().normalized().equals(ZoneOffset.UTC) : kind != Kind.INSTANT);
+        if (differsFromUtcText && DateExpressions.recognizesUtcText(dates.storage()) && sides.stream().anyMatch(DateExpressions::derivesFromNow) && sides.stream().anyMatch(side -> Kind.of(side) != Kind.INSTANT && mixed.wasEmpty(side))) {
+            append(converted.get());
             return true;
         }
         if (Set.copyOf(kinds).size() == 1) {

@@ -156,11 +156,12 @@ final class Observations {
                         .setParameter(1, find(1).shiftedTime)
                         .getResultList());
         observe("generated timestamp", () -> List.of(
-                Duration.between(find(1).touchedHere, LocalDateTime.now()).toHours(),
-                entities.createQuery("select id from Item where id = 1 and touchedHere in ?1 and touched = ?2")
+                Duration.between(find(1).touched, Instant.now()).toHours(),
+entities.createQuery("select id from Item where id = 1 and touchedHere in ?1 and touched = ?2")
                         .setParameter(1, List.of(WINTER, find(1).touchedHere))
                         .setParameter(2, find(1).touched)
                         .getResultList()));
+observe("[Stored current time] local", () -> Duration.between(find(1).touchedHere, LocalDateTime.now()).toHours());
         observe("[Checks] length", () -> save(new Item("x".repeat(21), 7, "1", WINTER)).name);
         observe("[Offsets] kept", () -> find(1).shiftedTime.getOffset().getId());
         observe(
