@@ -1,43 +1,35 @@
 package io.quorlite.jdbc.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.testing.Full;
-import io.quorlite.testing.Seeds;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import jakarta.persistence.Index;
 import jakarta.persistence.Query;
+import jakarta.persistence.Table;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import jakarta.persistence.Table;
-import jakarta.persistence.Index;
-import org.hibernate.generator.EventType;
-import java.util.HashMap;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
-import org.jspecify.annotations.Nullable;
-import org.hibernate.resource.jdbc.spi.StatementInspector;
-import static org.assertj.core.api.Assertions.within;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TimeZone;
-import java.util.function.Function;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
-import org.assertj.core.api.ThrowingConsumer;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.CurrentTimestamp;
@@ -45,6 +37,9 @@ import org.hibernate.annotations.Formula;
 import org.hibernate.cfg.Configuration;
 import org.hibernate.community.dialect.SQLiteDialect;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
+import org.hibernate.generator.EventType;
+import org.hibernate.resource.jdbc.spi.StatementInspector;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,7 +103,7 @@ class HibernateUpgradeTest {
     }
 
     @Entity(name = "Job")
-@Table(indexes = @Index(columnList = "ended"))
+    @Table(indexes = @Index(columnList = "ended"))
     static class Job {
         @Id
         Integer id;
@@ -218,7 +213,9 @@ class HibernateUpgradeTest {
         assertThat(observe(dateClass, false)).containsExactlyElementsOf(observe(dateClass, true));
     }
 
-    /** Fills a new database, and runs native SQL after Hibernate has stopped, as a migration or another program does. */
+    /**
+     * Fills a new database, and runs native SQL after Hibernate has stopped, as a migration or another program does.
+     */
     private List<String> observeNew(String dateClass, boolean community) throws SQLException {
         DataSource database = database(community + ".db", dateClass);
         try (SessionFactory factory = factory(database, community)) {
@@ -264,13 +261,13 @@ class HibernateUpgradeTest {
     void keepsResultsOfNativeSqlOnNewDatabase(String zone, String dateClass) throws SQLException {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
 
-        assertThat(observeNew(dateClass, false))
-                .containsExactlyElementsOf(observeNew(dateClass, true));
+        assertThat(observeNew(dateClass, false)).containsExactlyElementsOf(observeNew(dateClass, true));
     }
 
     @ParameterizedTest
-    @CsvSource({"UTC, integer,",  "America/New_York, integer, UTC", "UTC, real,", "Asia/Tokyo, text, UTC"})
-    void readsAndComparesCurrentTimeOfNewDatabaseAlsoAfterRestart(String zone, String dateClass, @Nullable String jdbcZone) {
+    @CsvSource({"UTC, integer,", "America/New_York, integer, UTC", "UTC, real,", "Asia/Tokyo, text, UTC"})
+    void readsAndComparesCurrentTimeOfNewDatabaseAlsoAfterRestart(
+            String zone, String dateClass, @Nullable String jdbcZone) {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
         if (jdbcZone != null) {
             settings.put("hibernate.jdbc.time_zone", jdbcZone);
@@ -282,7 +279,9 @@ class HibernateUpgradeTest {
                     persist(session, id);
                     run(session, "update Job set began = current_timestamp; update Job set ended = began + 1 minute");
                     for (String column : List.of("created", "began", "ended")) {
-                        assertThat(datesNear(now, session, column)).as(column).hasSize(id)
+                        assertThat(datesNear(now, session, column))
+                                .as(column)
+                                .hasSize(id)
                                 .allSatisfy(read -> assertThat(read).isCloseTo(now, within(2, ChronoUnit.HOURS)));
                     }
                 });
@@ -291,7 +290,8 @@ class HibernateUpgradeTest {
     }
 
     private static List<LocalDateTime> datesNear(LocalDateTime time, Session session, String column) {
-        return session.createQuery("select %1$s from Job where %1$s between ?1 and ?2".formatted(column), LocalDateTime.class)
+        return session.createQuery(
+                        "select %1$s from Job where %1$s between ?1 and ?2".formatted(column), LocalDateTime.class)
                 .setParameter(1, time.minusHours(2))
                 .setParameter(2, time.plusHours(2))
                 .getResultList();
@@ -309,8 +309,31 @@ class HibernateUpgradeTest {
             });
 
             reader.inTransaction(session -> {
-                assertThat(datesNear(session.find(Job.class, 1).began, session, "began")).hasSize(1);
-                assertThat(run(session, "delete from Job where began < current_timestamp - 1 hour")).endsWith(" 0");
+                assertThat(datesNear(session.find(Job.class, 1).began, session, "began"))
+                        .hasSize(1);
+                assertThat(run(session, "delete from Job where began < current_timestamp - 1 hour"))
+                        .endsWith(" 0");
+            });
+        }
+    }
+
+    @Test
+    void comparesGeneratedTextAndNumberFromNativeSqlWithCurrentTime() {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
+            factory.inTransaction(session -> {
+                persist(session, 1);
+                run(session, "!insert into Job(id, created, seen) values (2, unixepoch() * 1000, 0)");
+
+                assertThat(
+                                List.of(
+                                        "created > current_timestamp - 1 hour",
+                                        "created >= current_date - 1 day",
+                                        "created > function('datetime', 'now', '-1 hour')",
+                                        "not created < {ts '2020-01-31 00:00:00'}",
+                                        "hour(created) = hour(current_timestamp) or hour(created) = hour(current_timestamp - 1 hour)"))
+                        .allSatisfy(condition -> assertThat(run(session, "select id from Job where " + condition))
+                                .endsWith("[1, 2]"));
             });
         }
     }

@@ -41,12 +41,17 @@ final class DateColumns {
     /** Maps each date column's {@link #name} to the query for its values. */
     private final Map<String, String> queries = new ConcurrentHashMap<>();
 
+    /** The columns with values in the driver's form, and the version columns, which need that form. */
     private final Set<String> withDriversForm = ConcurrentHashMap.newKeySet();
+
     private final Set<String> withText = ConcurrentHashMap.newKeySet();
     private final Set<String> indexed = ConcurrentHashMap.newKeySet();
     private final Set<String> mixed = ConcurrentHashMap.newKeySet();
+    /** The columns of attributes that Hibernate never binds, because they are generated or read-only. */
     private final Set<String> generated = ConcurrentHashMap.newKeySet();
+    /** The columns that have or may get values in another form than SQLite's {@code current_timestamp}. */
     private final Set<String> bound = ConcurrentHashMap.newKeySet();
+
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     DateColumns(DateStorage storage) {
@@ -82,7 +87,8 @@ final class DateColumns {
     }
 
     /**
-     * Returns whether a comparison checks an empty column for text, which a script or another instance may write after the start. The check would keep SQLite from using an index's range.
+     * Returns whether a comparison checks an empty column for text, which a script or another instance may write after
+     * the start. The check would keep SQLite from using an index's range.
      */
     boolean checksForText(String name) {
         return storage.isNumeric() && isEmpty(name) && !indexed.contains(name);
@@ -113,9 +119,11 @@ final class DateColumns {
             return false;
         }
         if (warned.add(name)) {
-            MappingCheck.warn("column " + name + " gets the current time as text in UTC unless it has dates in date_class="
-                    + storage.dateClass() + ". A local date or time then reads it unconverted, and queries may be slow or wrong;"
-                    + " use date_class=iso as docs/guides/spring.md describes");
+            MappingCheck.warn(
+                    "column " + name + " gets the current time as text in UTC unless it has dates in date_class="
+                            + storage.dateClass()
+                            + ". A local date or time then reads it unconverted, and queries may be slow or wrong;"
+                            + " use date_class=iso as docs/guides/spring.md describes");
         }
         return true;
     }
@@ -126,7 +134,7 @@ final class DateColumns {
     }
 
     /** Records the date columns of a model. Precedes all other calls. */
-    void map(Metadata model) {
+    void addColumns(Metadata model) {
         for (Table table : model.collectTableMappings()) {
             for (Column column : table.getColumns()) {
                 if (table.isPhysicalTable() && kindOf(column) != null) {
@@ -139,7 +147,10 @@ final class DateColumns {
         // Hibernate compares a version with a parameter, so an update would fail on text.
         for (PersistentClass entity : model.getEntityBindings()) {
             if (entity.isVersioned()) {
-                entity.getVersion().getColumns().forEach(column -> withDriversForm.add(name(entity.getTable().getName(), column.getName())));
+                entity.getVersion()
+                        .getColumns()
+                        .forEach(column ->
+                                withDriversForm.add(name(entity.getTable().getName(), column.getName())));
             }
         }
     }
@@ -151,7 +162,7 @@ final class DateColumns {
     }
 
     /** Records whether the database generates all values of an attribute, or the entity binds some. */
-    void map(EntityPersister entity, AttributeMapping attribute) {
+    void addWriter(EntityPersister entity, AttributeMapping attribute) {
         if (attribute.isPluralAttributeMapping()) {
             return;
         }
@@ -159,8 +170,11 @@ final class DateColumns {
         boolean inDatabase = generator != null && generator.generatedOnExecution();
         attribute.forEachSelectable((index, column) -> {
             boolean binds = (column.isInsertable() && !(inDatabase && generator.generatesOnInsert()))
-                    || (column.isUpdateable() && entity.getPropertyUpdateability()[attribute.getStateArrayPosition()] && !(inDatabase && generator.generatesOnUpdate()));
-            (binds ? bound : generated).add(name(column.getContainingTableExpression(), column.getSelectionExpression()));
+                    || (column.isUpdateable()
+                            && entity.getPropertyUpdateability()[attribute.getStateArrayPosition()]
+                            && !(inDatabase && generator.generatesOnUpdate()));
+            (binds ? bound : generated)
+                    .add(name(column.getContainingTableExpression(), column.getSelectionExpression()));
         });
     }
 
@@ -178,7 +192,7 @@ final class DateColumns {
         for (String name : names()) {
             for (String order : List.of("", "ORDER BY rowid DESC")) {
                 try (PreparedStatement query = connection.prepareStatement(
-                        "SELECT min(%1$s) = 0, max(%1$s) FROM (%2$s %3$s LIMIT %4$s)"
+                        "SELECT min(%1$s) = 0, max(%1$s), max(v IS NOT datetime(v)) FROM (%2$s %3$s LIMIT %4$s)"
                                 .formatted(mismatch(), queries.get(name), order, SAMPLE_ROWS))) {
                     ResultSet found = query.executeQuery();
                     found.next();
@@ -188,6 +202,9 @@ final class DateColumns {
                     if (found.getBoolean(2)) {
                         foundMismatch(name);
                     }
+                    if (found.getBoolean(3)) {
+                        bound.add(name);
+                    }
                 } catch (SQLSyntaxErrorException missing) {
                     break; // the table has no rowid, or the table or column is created later
                 }
@@ -195,9 +212,11 @@ final class DateColumns {
         }
     }
 
+    /** Finds the indexed columns, except those whose default writes the current time as text. */
     void findIndexes(Connection connection) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(
-                "SELECT t.name, c.name FROM sqlite_schema t, pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE t.type = 'table'")) {
+                "SELECT t.name, c.name FROM sqlite_schema t, pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE t.type = 'table'"
+                        + " AND c.name NOT IN (SELECT name FROM pragma_table_info(t.name) WHERE dflt_value LIKE 'current%')")) {
             for (ResultSet found = query.executeQuery(); found.next(); ) {
                 indexed.add(name(found.getString(1), found.getString(2)));
             }

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 record DateExpressions(
         DateStorage storage,
-        ZoneId localZone, ZoneId textZone,
+        ZoneId localZone,
+        ZoneId textZone,
         Function<SqlAstNode, String> operands,
         boolean utcText,
         BooleanSupplier readsMixedTable) {
@@ -130,6 +131,17 @@ record DateExpressions(
         return isTimestamp(kind) && isTimestamp(Kind.of(node))
                 ? foreignText(kind, millis(node, ZoneOffset.UTC))
                 : asForeignText(Kind.of(node) == Kind.DATE ? Kind.DATE : kind, node);
+    }
+
+    /** Returns a constant as text that compares with the stored text of a timestamp. */
+    String asTextOf(SqlAstNode timestamp, SqlAstNode constant) {
+        return isNow(constant)
+                ? asUtcText(Kind.INSTANT, constant)
+                : iso(Kind.INSTANT, millis(constant, utcText ? ZoneOffset.UTC : textZone(Kind.of(timestamp))));
+    }
+
+    static boolean isFieldOfNow(SqlAstNode node) {
+        return nameOf(node).equals("extract") && derivesFromNow(argument(node, 1));
     }
 
     private static String foreignText(Kind kind, String millis) {
@@ -267,9 +279,10 @@ record DateExpressions(
         return switch (name) {
             case "extract" -> {
                 SqlAstNode source = argument(call, 1);
-boolean hasOffset = isNow(source) && !nameOf(source).startsWith("local");
- boolean isUtc =
-                        (hasOffset || readsMixedTable.getAsBoolean()) && unitOf(call).equals("EPOCH") && isTimestamp(Kind.of(source));
+                boolean hasOffset = isNow(source) && !nameOf(source).startsWith("local");
+                boolean isUtc = (hasOffset || readsMixedTable.getAsBoolean())
+                        && unitOf(call).equals("EPOCH")
+                        && isTimestamp(Kind.of(source));
                 yield DateSql.extract(
                         unitOf(call), isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : local(source));
             }

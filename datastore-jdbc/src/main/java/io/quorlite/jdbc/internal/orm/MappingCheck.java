@@ -59,8 +59,8 @@ public final class MappingCheck implements Integrator {
         boolean updates =
                 Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION).anyMatch(key -> schemaActionIs(factory, key, "update"));
         if (isQuorlite) {
- columns.get().map(model);
-}
+            columns.get().addColumns(model);
+        }
         if (isQuorlite && !dropsTables) {
             run(dates, services, true); // Hibernate translates the entities' inserts before it calls an observer
         }
@@ -76,7 +76,9 @@ public final class MappingCheck implements Integrator {
                 }
                 if (isQuorlite) {
                     run(columns.get()::findIndexes, services, true);
-factory.getMappingMetamodel().forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(attribute -> columns.get().map(entity, attribute)));
+                    factory.getMappingMetamodel()
+                            .forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(
+                                    attribute -> columns.get().addWriter(entity, attribute)));
                 }
             }
         });

@@ -48,7 +48,9 @@ final class MixedDates {
     boolean hasMixedTable() {
         return tablesByAlias.values().stream()
                 .map(table -> DateColumns.name(table, ""))
-                .anyMatch(prefix -> columns.names().stream().filter(columns::isMixed).anyMatch(column -> column.startsWith(prefix)));
+                .anyMatch(prefix -> columns.names().stream()
+                        .filter(columns::isMixed)
+                        .anyMatch(column -> column.startsWith(prefix)));
     }
 
     static boolean isCase(SqlAstNode node) {
@@ -97,7 +99,9 @@ final class MixedDates {
         if (node instanceof SelectStatement query) {
             return hasBothForms(resultOf(query));
         }
-        if (node instanceof FunctionExpression call && call.getFunctionName().matches("min|max") && call.getArguments().size() == 1) {
+        if (node instanceof FunctionExpression call
+                && call.getFunctionName().matches("min|max")
+                && call.getArguments().size() == 1) {
             return hasBothForms(call.getArguments().get(0));
         }
         ColumnReference column = node instanceof Expression expression ? expression.getColumnReference() : null;
@@ -110,7 +114,11 @@ final class MixedDates {
     }
 
     private boolean isComputed(ColumnReference column) {
-        return column.isColumnExpressionFormula() || derivedAliases.contains(column.getQualifier());
+        boolean isRenamed =
+                tablesByAlias.getOrDefault(column.getQualifier(), "").startsWith("(") // by a Subselect
+                        && columns.names().stream()
+                                .noneMatch(known -> known.endsWith(DateColumns.name("", column.getColumnExpression())));
+        return isRenamed || column.isColumnExpressionFormula() || derivedAliases.contains(column.getQualifier());
     }
 
     /** Returns whether an expression may yield the value of a column whose name passes a test. */
@@ -126,7 +134,7 @@ final class MixedDates {
             return reads(selected.getSelection().getExpression(), test);
         }
         if (node instanceof SelectStatement query) {
-return reads(resultOf(query), test);
+            return reads(resultOf(query), test);
         }
         if (node instanceof FunctionExpression call) {
             return (CHOICES.contains(call.getFunctionName())
@@ -139,7 +147,9 @@ return reads(resultOf(query), test);
         }
         String table = tablesByAlias.get(column.getQualifier());
         return table == null || table.startsWith("(") // unknown, or a union of subclasses
-                ? columns.names().stream().filter(test).anyMatch(known -> known.endsWith(DateColumns.name("", column.getColumnExpression())))
+                ? columns.names().stream()
+                        .filter(test)
+                        .anyMatch(known -> known.endsWith(DateColumns.name("", column.getColumnExpression())))
                 : test.test(DateColumns.name(table, column.getColumnExpression()));
     }
 }

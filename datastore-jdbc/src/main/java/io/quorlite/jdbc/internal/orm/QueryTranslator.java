@@ -4,17 +4,14 @@ import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.math.BigDecimal;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.community.dialect.SQLiteSqlAstTranslator;
@@ -90,7 +87,10 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         dates = new DateExpressions(
                 storage,
                 zone == null || storage.isNumeric() ? ZoneId.systemDefault() : zone.toZoneId(),
-zone == null ? ZoneId.systemDefault() : zone.toZoneId(), this::operand, false, mixed::hasMixedTable);
+                zone == null ? ZoneId.systemDefault() : zone.toZoneId(),
+                this::operand,
+                false,
+                mixed::hasMixedTable);
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
@@ -159,7 +159,7 @@ zone == null ? ZoneId.systemDefault() : zone.toZoneId(), this::operand, false, m
             return null;
         }
         if (DateExpressions.derivesFromNow(value)) {
-            String text = writesText(column) ? dates.asUtcText(kind, value) : null;
+            String text = prepareText(column) ? dates.asUtcText(kind, value) : null;
             // Entities may have filled a column that was empty at the start.
             return text != null && columns.isEmpty(column)
                     ? "iif(%s,%s,%s)".formatted(columns.hasOnlyDriversForm(column), dates.as(kind, value), text)
@@ -169,12 +169,16 @@ zone == null ? ZoneId.systemDefault() : zone.toZoneId(), this::operand, false, m
         return value instanceof FunctionExpression call
                         && call.getFunctionName().equals("timestampadd")
                         && mixed.includes(call)
-                ? "iif(%s,%s,%s)".formatted(dates.isForeignText(operand(DateExpressions.baseOf(call))), dates.asForeignText(kind, value), dates.as(kind, value))
+                ? "iif(%s,%s,%s)"
+                        .formatted(
+                                dates.isForeignText(operand(DateExpressions.baseOf(call))),
+                                dates.asForeignText(kind, value),
+                                dates.as(kind, value))
                 : null;
     }
 
-    /** Returns whether this statement writes the current time to a column as text, which makes the column mixed. */
-    private boolean writesText(String column) {
+    /** Marks a column as mixed, and returns true, if the column gets the current time as text. */
+    private boolean prepareText(String column) {
         boolean isText = columns.takesCurrentTimeAsText(column);
         discardPlansIf(isText && columns.addMixed(column));
         return isText;
@@ -340,8 +344,9 @@ zone == null ? ZoneId.systemDefault() : zone.toZoneId(), this::operand, false, m
     public void visitColumnWriteFragment(ColumnWriteFragment value) {
         Kind kind = Kind.of(value);
         if (kind != null
-                && getDialect().currentTimestamp().equals(value.getFragment()) && !writesText(columnOf(value))) {
-append(dates.now(kind));
+                && getDialect().currentTimestamp().equals(value.getFragment())
+                && !prepareText(columnOf(value))) {
+            append(dates.now(kind));
         } else {
             super.visitColumnWriteFragment(value);
         }
@@ -434,9 +439,12 @@ append(dates.now(kind));
             return;
         }
         Kind kind = Kind.of(list.getTestExpression());
-        if (kind != null && mixed.includes(list.getTestExpression()) && list.getListExpressions().stream().noneMatch(mixed::includes)) {
+        if (kind != null
+                && mixed.includes(list.getTestExpression())
+                && list.getListExpressions().stream().noneMatch(mixed::includes)) {
             append(dates.as(kind, list.getTestExpression())
-                    + list.getListExpressions().stream().map(this::operand)
+                    + list.getListExpressions().stream()
+                            .map(this::operand)
                             .collect(Collectors.joining(",", list.isNegated() ? " not in (" : " in (", ")")));
             return;
         }
@@ -450,69 +458,11 @@ append(dates.now(kind));
     /** Prepares a comparison. Also appends it, and returns true, if its sides may be dates in different forms. */
     private boolean compareDates(List<Expression> sides, String format) {
         sides.stream().filter(SqmParameterInterpretation.class::isInstance).forEach(this::markNumber);
-        List<Kind> kinds = sides.stream().map(Kind::of).filter(Objects::nonNull).toList();
-        if (sides.stream().anyMatch(DateExpressions::isNativeText)) {
-            append(format.formatted(dates.besideNativeText(sides).toArray()));
-            return true;
+        String sql = new DateComparison(dates, mixed, sides, format).translate();
+        if (sql != null) {
+            append(sql);
         }
-        if (kinds.size() < sides.size()) {
-            return false;
-        }
-        if (kinds.stream().allMatch(DateExpressions::isTimestamp)
-                && sides.stream().anyMatch(mixed::isGeneratedText)
-                && sides.stream().allMatch(side -> mixed.isGeneratedText(side) || DateExpressions.isNow(side))) {
-            // Comparing the stored text lets SQLite use an index.
-            append(format.formatted(sides.stream()
-                    .map(side -> DateExpressions.isNow(side) ? dates.asUtcText(Kind.INSTANT, side) : operand(side)).toArray()));
-            return true;
-        }
-        DateExpressions comparison = dates.comparing(sides);
-        Supplier<String> converted = () -> format.formatted(
-                sides.stream().map(side -> comparison.as(Kind.INSTANT, side)).toArray());
-        boolean isMixed = sides.stream().flatMap(DateExpressions::partsOf).anyMatch(mixed::includes);
-        if (isMixed
-                && (!dates.storage().isNumeric()
-                        || sides.stream()
-                                .filter(side -> !isColumn(side))
-                                .flatMap(DateExpressions::partsOf)
-                                .anyMatch(mixed::includes))) {
-            append(converted.get());
-            return true;
-        }
-        if (dates.storage().isNumeric()) {
-            List<Expression> columns =
-                    sides.stream().filter(QueryTranslator::isColumn).toList();
-            boolean mayHaveText = isMixed || (columns.size() == 1 && mixed.checksForText(columns.get(0)));
-            if (columns.isEmpty() || (!mayHaveText && sides.stream().noneMatch(FunctionExpression.class::isInstance))) {
-                return false;
-            }
-            // SQL's current_timestamp writes text, which sorts after all numbers. Two ranges keep an index usable.
-            String hasText =
-                    columns.stream().map(column -> operand(column) + ">=''").collect(Collectors.joining(" or "));
-            append("(" + format.formatted(sides.stream().map(this::operand).toArray()) + " and (" + hasText
-                    + ") is not true or (" + hasText + ") and "
-                    + converted.get() + ")");
-            return true;
-        }
-        boolean differsFromUtcText = kinds.stream().anyMatch(kind -> kind == Kind.TIMESTAMP ? !dates.localZone().normalized().equals(ZoneOffset.UTC) : kind != Kind.INSTANT);
-        if (differsFromUtcText && DateExpressions.recognizesUtcText(dates.storage()) && sides.stream().anyMatch(DateExpressions::derivesFromNow) && sides.stream().anyMatch(side -> Kind.of(side) != Kind.INSTANT && mixed.wasEmpty(side))) {
-            append(converted.get());
-            return true;
-        }
-        if (Set.copyOf(kinds).size() == 1) {
-            return false;
-        }
-        // Prefer the form of a column, so that SQLite can use its index. A date cannot hold the other side's time.
-        Kind common = sides.stream()
-                .filter(QueryTranslator::isColumn)
-                .map(Kind::of)
-                .filter(kind -> kind != Kind.DATE)
-                .findFirst()
-                .orElse(Collections.max(kinds));
-        append(format.formatted(sides.stream()
-                .map(side -> Kind.of(side) == common ? operand(side) : dates.as(common, side))
-                .toArray()));
-        return true;
+        return sql != null;
     }
 
     /** Converts a decimal, which the driver binds as text. SQLite converts it only beside a stored column. */

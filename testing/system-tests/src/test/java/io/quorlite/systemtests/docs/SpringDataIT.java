@@ -88,7 +88,8 @@ class SpringDataIT {
         assertThat(output.lines().filter(line -> line.contains("WARN")))
                 .allMatch(line -> line.contains("gets the current time as text"));
         assertThat(output)
-                .doesNotContain("DIFFERENT").doesNotContainPattern("Stored current time.*iso")
+                .doesNotContain("DIFFERENT")
+                .doesNotContainPattern("Stored current time.*iso")
                 .contains("compared ", "\nSlice uses QuorliteDataSource", "UnreplacedSlice uses QuorliteDataSource")
                 .containsPattern("changed read .remote iso.*its thread used a second connection")
                 .contains("does not support the date pattern MMMM", "truncation is not supported");
