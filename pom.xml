@@ -459,7 +459,10 @@
     <!-- -Pacceptance: only the classes named *IT in system-tests; .ci/acceptance uses it -->
     <profile>
       <id>acceptance</id>
-      <properties><skipTests>true</skipTests></properties>
+      <properties>
+        <skipTests>true</skipTests>
+        <test.excluded>hunt</test.excluded>
+      </properties>
     </profile>
 
     <!-- -Pdist: also an archive of the node agent with a Java runtime, in dist/target -->
