@@ -279,10 +279,8 @@ record DateExpressions(
         return switch (name) {
             case "extract" -> {
                 SqlAstNode source = argument(call, 1);
-                boolean hasOffset = isNow(source) && !nameOf(source).startsWith("local");
-                boolean isUtc = (hasOffset || readsMixedTable.getAsBoolean())
-                        && unitOf(call).equals("EPOCH")
-                        && isTimestamp(Kind.of(source));
+                boolean isUtc =
+                        readsMixedTable.getAsBoolean() && unitOf(call).equals("EPOCH") && isTimestamp(Kind.of(source));
                 yield DateSql.extract(
                         unitOf(call), isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : local(source));
             }
