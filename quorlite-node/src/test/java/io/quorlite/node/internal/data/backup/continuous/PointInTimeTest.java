@@ -78,7 +78,7 @@ class PointInTimeTest {
     private Path earlier;
 
     static long[] seeds() {
-        return Seeds.take(4);
+        return Seeds.take(1); // with JitterAgent, restoring all revisions of one history takes minutes
     }
 
     @ParameterizedTest
