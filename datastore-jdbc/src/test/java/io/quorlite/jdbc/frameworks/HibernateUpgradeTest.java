@@ -7,6 +7,9 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.testing.Full;
+import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Index;
@@ -32,6 +35,7 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.ColumnDefault;
 import org.hibernate.annotations.CurrentTimestamp;
 import org.hibernate.annotations.Formula;
 import org.hibernate.cfg.Configuration;
@@ -95,6 +99,24 @@ class HibernateUpgradeTest {
     select id from Job where julianday('now') - julianday(created) between 0 and 0.01
     select abs(strftime('%s', 'now') - strftime('%s', seen)) < 600, length(date(max(began), '+1 day')) from Job""";
 
+    /** Statements on a database that was empty at the start. The results are the same in every zone. */
+    private static final String FIRST_RUN = """
+    select id from Task where due < current_date
+    delete from Task where expires > current_timestamp
+    select id from Task where current_date between due and current_date + 1 day or due in (current_date)
+    select id from Task where coalesce(due, current_date) > current_date
+    update Task set due = local date, expires = local datetime; !select length(due), length(expires) from Task
+    select length(cast(sql('date(?)', current_timestamp) as String)), length(function('timediff', current_timestamp, created)) from Task
+    delete from Task where coalesce(ended, created) > current_timestamp
+    delete from Task where seen + 1 hour > current_timestamp + 2 hour
+    select id from Task group by id having max(created) <= current_timestamp
+    select id from Task where extract(epoch from current_timestamp) - extract(epoch from created) between 0 and 600
+    !update Task set ended = current_timestamp; select id from Task where coalesce(ended, ended) <= current_timestamp
+    select id from Task where function('date', created) = current_date and function('date', seen) = function('date', current_date)
+    select id from Task where day(seen) = day(current_date) and hour(seen) = hour(current_timestamp)
+    select id from Task where day(current_date) - day(created) = 0 and hour(created) in (hour(current_timestamp), 24)
+    select id from Task where today between current_date and current_date + 1 day and today < current_date + 1 day""";
+
     /** The community's dialect under a name that Quorlite does not replace. */
     public static final class Community extends SQLiteDialect {
         public Community(DialectResolutionInfo info) {
@@ -123,6 +145,57 @@ class HibernateUpgradeTest {
         LocalDateTime latest;
     }
 
+    /** Stores a date as a string, as many applications for SQLite do. */
+    public static final class DateText implements AttributeConverter<LocalDate, String> {
+        @Override
+        public String convertToDatabaseColumn(LocalDate date) {
+            return String.valueOf(date);
+        }
+
+        @Override
+        public LocalDate convertToEntityAttribute(String text) {
+            return LocalDate.parse(text);
+        }
+    }
+
+    /** Stores a timestamp as a string. */
+    public static final class TimestampText implements AttributeConverter<LocalDateTime, String> {
+        @Override
+        public String convertToDatabaseColumn(LocalDateTime time) {
+            return String.valueOf(time).replace('T', ' ');
+        }
+
+        @Override
+        public LocalDateTime convertToEntityAttribute(String text) {
+            return LocalDateTime.parse(text.replace(' ', 'T'));
+        }
+    }
+
+    @Entity(name = "Task")
+    static class Task {
+        @Id
+        Integer id;
+
+        @Convert(converter = DateText.class)
+        LocalDate due;
+
+        @Convert(converter = TimestampText.class)
+        LocalDateTime expires;
+
+        @ColumnDefault("current_timestamp")
+        @Column(insertable = false, updatable = false)
+        LocalDateTime created;
+
+        @ColumnDefault("(datetime('now'))")
+        @Column(insertable = false, updatable = false)
+        Instant seen;
+
+        @CurrentTimestamp
+        LocalDate today;
+
+        LocalDateTime ended;
+    }
+
     private final TimeZone originalZone = TimeZone.getDefault();
     private final Logger log = Logger.getLogger("io.quorlite.jdbc.internal.orm.MappingCheck");
     private final List<String> warnings = new ArrayList<>();
@@ -148,7 +221,7 @@ class HibernateUpgradeTest {
 
     private SessionFactory factory(DataSource database, boolean community) {
         Configuration configuration =
-                new Configuration().addAnnotatedClass(Job.class).setProperty("hibernate.hbm2ddl.auto", "update");
+                new Configuration().addAnnotatedClass(Job.class).addAnnotatedClass(Task.class).setProperty("hibernate.hbm2ddl.auto", "update");
         configuration.getProperties().put("hibernate.connection.datasource", database);
         configuration.getProperties().putAll(settings);
         if (community) {
@@ -196,13 +269,44 @@ class HibernateUpgradeTest {
                 run(session, "update Job set began = current_timestamp, due = current_date where id = 3");
                 run(session, "update Job set ended = current_timestamp where id > 1");
             });
-            return QUERIES.lines()
-                    .map(line -> factory.fromTransaction(session -> {
-                        session.getTransaction().setRollbackOnly();
-                        return run(session, line);
-                    }))
-                    .toList();
+            return runAndRollBack(factory, QUERIES);
         }
+    }
+
+    private static List<String> runAndRollBack(SessionFactory factory, String lines) {
+        return lines.lines()
+                .map(line -> factory.fromTransaction(session -> {
+                    session.getTransaction().setRollbackOnly();
+                    return run(session, line);
+                }))
+                .toList();
+    }
+
+    private List<String> observeFirstRun(String dateClass, boolean community) throws InterruptedException {
+        // The queries compare the hour in which the rows were written with the current hour.
+        long secondsLeft = 3600 - Instant.now().getEpochSecond() % 3600;
+        Thread.sleep(secondsLeft < 40 ? 1000 * secondsLeft : 0);
+        try (SessionFactory factory = factory(database(community + ".db", dateClass), community)) {
+            factory.inTransaction(session -> {
+                for (int year : List.of(2020, 2090)) {
+                    Task task = new Task();
+                    task.id = year;
+                    task.due = LocalDate.of(year, 1, 31);
+                    task.expires = task.due.atTime(23, 30, 15);
+                    session.persist(task);
+                }
+            });
+            return runAndRollBack(factory, FIRST_RUN);
+        }
+    }
+
+    /** At any time, the date differs from UTC's in one of the two extreme zones. */
+    @ParameterizedTest
+    @CsvSource({"UTC, integer", "Etc/GMT+12, integer", "Etc/GMT-12, integer", "Etc/GMT+12, text", "Etc/GMT-12, real"})
+    void keepsResultsOfConvertedColumnsDefaultsAndFields(String zone, String dateClass) throws InterruptedException {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+
+        assertThat(observeFirstRun(dateClass, false)).containsExactlyElementsOf(observeFirstRun(dateClass, true));
     }
 
     @ParameterizedTest
@@ -406,7 +510,7 @@ class HibernateUpgradeTest {
 
         assertThat(warnings)
                 .map(warning -> warning.replaceFirst(" gets the current time as .*", ""))
-                .containsExactlyInAnyOrder("column job.created", "column job.seen", "column job.began");
+                .containsExactlyInAnyOrder("column job.created", "column job.seen", "column job.began", "column task.today");
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -212,15 +213,25 @@ final class DateColumns {
         }
     }
 
-    /** Finds the indexed columns, except those whose default writes the current time as text. */
-    void findIndexes(Connection connection) throws SQLException {
+    /** Finds the indexed columns, and the empty columns whose default writes the current time as text. */
+    void readSchema(Connection connection) throws SQLException {
+        indexed.addAll(find(connection, "pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE true"));
+        find(connection, "pragma_table_info(t.name) c WHERE (dflt_value LIKE 'current%' OR dflt_value LIKE 'date%')")
+                .stream()
+                .filter(name -> isEmpty(name) && DateExpressions.recognizesUtcText(storage))
+                .forEach(mixed::add);
+    }
+
+    /** Returns the names of the columns {@code c} that a source yields for the tables {@code t}. */
+    private static List<String> find(Connection connection, String source) throws SQLException {
+        List<String> names = new ArrayList<>();
         try (PreparedStatement query = connection.prepareStatement(
-                "SELECT t.name, c.name FROM sqlite_schema t, pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE t.type = 'table'"
-                        + " AND c.name NOT IN (SELECT name FROM pragma_table_info(t.name) WHERE dflt_value LIKE 'current%')")) {
+                "SELECT t.name, c.name FROM sqlite_schema t, " + source + " AND t.type = 'table'")) {
             for (ResultSet found = query.executeQuery(); found.next(); ) {
-                indexed.add(name(found.getString(1), found.getString(2)));
+                names.add(name(found.getString(1), found.getString(2)));
             }
         }
+        return names;
     }
 
     private void foundMismatch(String name) {

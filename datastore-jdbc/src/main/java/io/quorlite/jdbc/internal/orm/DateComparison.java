@@ -31,10 +31,6 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
         if (sides.stream().anyMatch(DateExpressions::isNativeText)) {
             return converted();
         }
-        if (sides.stream().anyMatch(DateExpressions::isFieldOfNow)) {
-            return with(side ->
-                    Objects.requireNonNullElseGet(dates.withUtcText().translate(side, null), () -> stored(side)));
-        }
         List<Kind> kinds = sides.stream().map(Kind::of).filter(Objects::nonNull).toList();
         if (kinds.size() < sides.size()) {
             return null;
@@ -52,7 +48,7 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
 
     private String converted() {
         return sides.stream().anyMatch(DateExpressions::isNativeText)
-                ? format.formatted(dates.besideNativeText(sides).toArray())
+                ? format.formatted(dates.besideNativeText(sides, mixed::includes).toArray())
                 : with(side -> dates.comparing(sides).as(Kind.INSTANT, side));
     }
 
@@ -95,7 +91,8 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
 
     private @Nullable String withNumbers() {
         List<Expression> columns = columns();
-        if (sides.stream().anyMatch(side -> side.getColumnReference() == null && isMixed(side))) {
+        boolean hasNow = sides.stream().flatMap(DateExpressions::partsOf).anyMatch(DateExpressions::derivesFromNow);
+        if (sides.stream().anyMatch(side -> side.getColumnReference() == null && (isMixed(side) || (hasNow && mixed.wasEmpty(side))))) {
             return converted();
         }
         boolean checksForText = sides.stream().anyMatch(side -> isMixed(side) || side instanceof FunctionExpression)

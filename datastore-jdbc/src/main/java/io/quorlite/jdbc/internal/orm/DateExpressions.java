@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.TimeZone;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.tree.SqlAstNode;
+import org.hibernate.sql.ast.tree.expression.BinaryArithmeticExpression;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.Format;
 import org.hibernate.sql.ast.tree.expression.FunctionExpression;
@@ -107,6 +109,16 @@ record DateExpressions(
                 : Stream.concat(Stream.of(node), arguments.stream().flatMap(DateExpressions::partsOf));
     }
 
+    /** Returns an expression, and its arguments and operands of any type, at any depth. */
+    static Stream<SqlAstNode> termsOf(SqlAstNode node) {
+        List<? extends SqlAstNode> inner = node instanceof FunctionExpression call
+                ? call.getArguments()
+                : node instanceof BinaryArithmeticExpression sum
+                        ? List.of(sum.getLeftHandOperand(), sum.getRightHandOperand())
+                        : List.of();
+        return Stream.concat(Stream.of(node), inner.stream().flatMap(DateExpressions::termsOf));
+    }
+
     /** Returns the condition that a value is text which the driver did not write. */
     String isForeignText(String value) {
         return storage.isNumeric() ? "typeof(" + value + ")='text'" : value + "=datetime(" + value + ")";
@@ -140,10 +152,6 @@ record DateExpressions(
                 : iso(Kind.INSTANT, millis(constant, utcText ? ZoneOffset.UTC : textZone(Kind.of(timestamp))));
     }
 
-    static boolean isFieldOfNow(SqlAstNode node) {
-        return nameOf(node).equals("extract") && derivesFromNow(argument(node, 1));
-    }
-
     private static String foreignText(Kind kind, String millis) {
         return DateSql.format(
                 millis, kind == Kind.DATE ? "yyyy-MM-dd" : isTimestamp(kind) ? "yyyy-MM-dd HH:mm:ss" : "HH:mm:ss");
@@ -166,9 +174,19 @@ record DateExpressions(
                 && ((FunctionExpression) node).getArguments().stream().noneMatch(Format.class::isInstance);
     }
 
-    /** Returns the sides of a comparison with one of SQLite's own date functions, with dates as text in one zone. */
-    Stream<String> besideNativeText(List<Expression> sides) {
-        boolean inUtc = sides.stream().anyMatch(DateExpressions::mentionsNow);
+    /**
+     * Returns the sides of a comparison with one of SQLite's own date functions, with dates as text in one zone.
+     *
+     * @param isMixed tests whether an expression may yield stored UTC text
+     */
+    Stream<String> besideNativeText(List<Expression> sides, Predicate<SqlAstNode> isMixed) {
+        boolean isUtcDay = sides.stream().flatMap(DateExpressions::termsOf).anyMatch(DateExpressions::derivesFromNow)
+                && sides.stream()
+                        .filter(side -> isNativeText(side) && !isLocalized(side))
+                        .flatMap(side -> ((FunctionExpression) side).getArguments().stream())
+                        .anyMatch(source -> isTimestamp(Kind.of(source)) && isMixed.test(source));
+        boolean inUtc = isUtcDay || sides.stream().anyMatch(DateExpressions::mentionsNow);
+        DateExpressions form = isUtcDay ? withUtcText() : this;
         // Hibernate does not know the type of those functions, and therefore neither that of a parameter beside them.
         Kind untyped = sides.stream()
                 .filter(side -> nameOf(side).matches("date|datetime"))
@@ -179,21 +197,23 @@ record DateExpressions(
                 .orElse(null);
         return sides.stream().map(side -> {
             if (isNativeText(side) && hasDateArgument((FunctionExpression) side)) {
-                return nativeCall((FunctionExpression) side, inUtc);
+                return form.nativeCall((FunctionExpression) side, inUtc);
             }
             boolean isUntyped = Kind.of(side) == null && side instanceof SqmParameterInterpretation;
-            return text(side, isUntyped ? untyped : Kind.of(side), inUtc);
+            return form.text(side, isUntyped ? untyped : Kind.of(side), inUtc);
         });
     }
 
     /** Returns whether an expression or a native call has the current timestamp, which is in UTC for SQLite. */
     private static boolean mentionsNow(SqlAstNode node) {
         if (isNativeText(node)) {
-            List<? extends SqlAstNode> arguments = ((FunctionExpression) node).getArguments();
-            return arguments.stream().anyMatch(DateExpressions::mentionsNow)
-                    && arguments.stream().noneMatch(argument -> isLiteral(argument, "localtime"));
+            return ((FunctionExpression) node).getArguments().stream().anyMatch(DateExpressions::mentionsNow) && !isLocalized(node);
         }
         return isLiteral(node, "now") || (derivesFromNow(node) && isTimestamp(Kind.of(node)));
+    }
+
+    private static boolean isLocalized(SqlAstNode call) {
+        return ((FunctionExpression) call).getArguments().stream().anyMatch(argument -> isLiteral(argument, "localtime"));
     }
 
     private static boolean isLiteral(SqlAstNode node, String text) {
@@ -205,6 +225,10 @@ record DateExpressions(
         String value = operands.apply(node);
         if (kind == null || kind == Kind.UTC_TIME || !recognizesUtcText(storage)) {
             return value;
+        }
+        if (derivesFromNow(node) && kind == Kind.DATE && inUtc && utcText) {
+            // The other side is a date in UTC, so the distance from today counts from UTC's today.
+            return "date(unixepoch()+(%s-%s)/1000,'unixepoch')".formatted(local(node), DateSql.startOfDay(DateSql.now(zone(kind))));
         }
         if (derivesFromNow(node)) {
             return asUtcText(kind, node);
@@ -279,10 +303,12 @@ record DateExpressions(
         return switch (name) {
             case "extract" -> {
                 SqlAstNode source = argument(call, 1);
-                boolean isUtc =
-                        readsMixedTable.getAsBoolean() && unitOf(call).equals("EPOCH") && isTimestamp(Kind.of(source));
-                yield DateSql.extract(
-                        unitOf(call), isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : local(source));
+                Kind type = Kind.of(source);
+                if (!unitOf(call).equals("EPOCH")) {
+                    yield DateSql.extract(unitOf(call), local(source));
+                }
+                boolean isUtc = readsMixedTable.getAsBoolean() && isTimestamp(type);
+                yield DateSql.extract("EPOCH", isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : millis(source, zone(type)));
             }
             case "format", "strftime", "date", "time", "datetime", "julianday", "unixepoch" -> {
                 FunctionExpression function = (FunctionExpression) call;
@@ -357,8 +383,9 @@ record DateExpressions(
         return storage.pattern();
     }
 
+    /** Returns the time from which an expression's fields are taken. Beside the current time, they share its zone. */
     private String local(SqlAstNode node) {
-        return millis(node, zone(Kind.of(node)));
+        return millis(node, utcText && isTimestamp(Kind.of(node)) ? localZone : zone(Kind.of(node)));
     }
 
     /** Returns the milliseconds since 1970 of an expression's local time in a zone. */
@@ -397,6 +424,9 @@ record DateExpressions(
         if (utcText && kind == Kind.TIMESTAMP) {
             String utc = DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone);
             text = storage.isNumeric() ? utc : "iif(" + isForeignText(value) + "," + utc + "," + text + ")";
+        } else if (utcText && kind == Kind.DATE) { // a generated date is a whole timestamp; scripts write midnight
+            String day = cut(kind, DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone(kind)));
+            text = "iif(%1$s=datetime(%1$s) and time(%1$s)<>'00:00:00',%2$s,%3$s)".formatted(value, DateSql.shift(day, zone(kind), zone), text);
         }
         if (!storage.isNumeric()) {
             return text;

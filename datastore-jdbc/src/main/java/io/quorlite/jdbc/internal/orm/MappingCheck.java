@@ -75,7 +75,7 @@ public final class MappingCheck implements Integrator {
                     run(connection -> checkConstraints(connection, model), services, true);
                 }
                 if (isQuorlite) {
-                    run(columns.get()::findIndexes, services, true);
+                    run(columns.get()::readSchema, services, true);
                     factory.getMappingMetamodel()
                             .forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(
                                     attribute -> columns.get().addWriter(entity, attribute)));

@@ -70,6 +70,12 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private final Set<SqlAstNode> sortKeys = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<SqlAstNode> windowed = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    /** The expressions that are used as strings, so that the current time must be SQLite's text there. */
+    private final Set<SqlAstNode> strings = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The parts of conditions that compare stored UTC text with the current time. */
+    private final Set<SqlAstNode> besideNow = Collections.newSetFromMap(new IdentityHashMap<>());
+
     /** The {@linkplain DateColumns#name name} of the date column that receives each assigned value. */
     private final Map<SqlAstNode, String> targets = new IdentityHashMap<>();
 
@@ -125,6 +131,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
      * receives its value.
      */
     private void assign(SqlAstNode target, @Nullable SqlAstNode value) {
+        if (isString(target)) {
+            strings.add(value);
+        }
         Kind kind = neededKind(target);
         if (kind == null || value == null) {
             return;
@@ -144,6 +153,10 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         }
     }
 
+    private boolean isString(SqlAstNode node) {
+        return strings.contains(node) || SqlTypes.isCharacterType(DateExpressions.typeOf(node));
+    }
+
     /** Makes Hibernate translate its cached queries again, because a column gets values in a second form. */
     private void discardPlansIf(boolean outdated) {
         if (outdated) {
@@ -151,8 +164,15 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         }
     }
 
-    /** Returns an assigned value that must be stored as text, or null if the value takes the driver's form. */
-    private @Nullable String assignedText(SelfRenderingExpression value) {
+    /** Returns a value that must be stored or used as text, or null if the value takes the driver's form. */
+    private @Nullable String asText(SelfRenderingExpression value) {
+        Kind own = Kind.of(value);
+        if (own != null
+                && strings.contains(value)
+                && DateExpressions.derivesFromNow(value)
+                && dates.storage().dateClass() != DateStorage.DateClass.ISO) {
+            return dates.asUtcText(own, value);
+        }
         String column = targets.get(value);
         Kind kind = neededKinds.get(value);
         if (column == null || kind == null || kind == Kind.UTC_TIME) {
@@ -264,9 +284,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             return;
         }
         Kind kind = Kind.of(expression);
-        String sql = assignedText(expression);
+        String sql = asText(expression);
         if (sql == null) {
-            sql = dates.translate(expression, neededKind(expression));
+            sql = (besideNow.contains(expression) ? dates.withUtcText() : dates).translate(expression, neededKind(expression));
         }
         if (expression instanceof FunctionExpression call) {
             List<? extends SqlAstNode> arguments = call.getArguments();
@@ -286,6 +306,8 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                     && arguments.size() == 2) { // SQLite ignores negative digits
                 sql = "iif(%2$s<0,round(%1$s/pow(10,-%2$s))*pow(10,-%2$s),round(%1$s,%2$s))"
                         .formatted(operand(arguments.get(0)), operand(arguments.get(1)));
+            } else if (sql == null && kind == null) {
+                strings.addAll(arguments); // the function is SQLite's or the application's
             }
         }
         if (sql == null) {
@@ -429,7 +451,8 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitInListPredicate(InListPredicate list) {
-        if (mixed.includes(list.getTestExpression())
+        prepareSides(Stream.concat(Stream.of(list.getTestExpression()), list.getListExpressions().stream()).toList());
+        if (DateExpressions.partsOf(list.getTestExpression()).anyMatch(mixed::includes)
                 && list.getListExpressions().stream().anyMatch(DateExpressions::derivesFromNow)) {
             DateExpressions utc = dates.withUtcText();
             append(utc.as(Kind.INSTANT, list.getTestExpression())
@@ -455,9 +478,22 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         super.visitInListPredicate(list);
     }
 
+    /** Makes the current time match the strings, and the fields of stored text, that a condition compares with it. */
+    private void prepareSides(List<Expression> sides) {
+        if (sides.stream().anyMatch(this::isString)) {
+            strings.addAll(sides);
+        }
+        List<SqlAstNode> terms = sides.stream().flatMap(DateExpressions::termsOf).toList();
+        if (terms.stream().anyMatch(DateExpressions::derivesFromNow)
+                && terms.stream().anyMatch(term -> mixed.includes(term) || (Kind.of(term) == Kind.TIMESTAMP && mixed.wasEmpty(term)))) {
+            terms.stream().filter(term -> Kind.of(term) == null).forEach(besideNow::add);
+        }
+    }
+
     /** Prepares a comparison. Also appends it, and returns true, if its sides may be dates in different forms. */
     private boolean compareDates(List<Expression> sides, String format) {
         sides.stream().filter(SqmParameterInterpretation.class::isInstance).forEach(this::markNumber);
+        prepareSides(sides);
         String sql = new DateComparison(dates, mixed, sides, format).translate();
         if (sql != null) {
             append(sql);
