@@ -113,6 +113,8 @@ class HibernateUpgradeTest {
     select id from Task where extract(epoch from current_timestamp) - extract(epoch from created) between 0 and 600
     !update Task set ended = current_timestamp; select id from Task where coalesce(ended, ended) <= current_timestamp
     select id from Task where function('date', created) = current_date and function('date', seen) = function('date', current_date)
+    select id from Task where function('date', today) in (current_date, current_date - 2 day)
+    select id from Task where cast(created as String) like concat(current_date, '%')
     select id from Task where day(seen) = day(current_date) and hour(seen) = hour(current_timestamp)
     select id from Task where day(current_date) - day(created) = 0 and hour(created) in (hour(current_timestamp), 24)
     select id from Task where today between current_date and current_date + 1 day and today < current_date + 1 day""";
@@ -193,6 +195,7 @@ class HibernateUpgradeTest {
         @CurrentTimestamp
         LocalDate today;
 
+        @ColumnDefault("current_timestamp")
         LocalDateTime ended;
     }
 
@@ -220,8 +223,10 @@ class HibernateUpgradeTest {
     }
 
     private SessionFactory factory(DataSource database, boolean community) {
-        Configuration configuration =
-                new Configuration().addAnnotatedClass(Job.class).addAnnotatedClass(Task.class).setProperty("hibernate.hbm2ddl.auto", "update");
+        Configuration configuration = new Configuration()
+                .addAnnotatedClass(Job.class)
+                .addAnnotatedClass(Task.class)
+                .setProperty("hibernate.hbm2ddl.auto", "update");
         configuration.getProperties().put("hibernate.connection.datasource", database);
         configuration.getProperties().putAll(settings);
         if (community) {
@@ -315,6 +320,34 @@ class HibernateUpgradeTest {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
 
         assertThat(observe(dateClass, false)).containsExactlyElementsOf(observe(dateClass, true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Etc/GMT+12", "Etc/GMT-12"})
+    void keepsLocalDayAndIndexOfBoundColumnWithDefault(String zone) {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        List<String> statements = new ArrayList<>();
+        settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
+            statements.add(sql);
+            return sql;
+        });
+        try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
+            factory.inTransaction(session -> {
+                for (int hour : List.of(0, 23)) {
+                    Task task = new Task();
+                    task.id = hour;
+                    task.ended = LocalDate.of(2020, 1, 31).atTime(hour, 30);
+                    session.persist(task);
+                }
+                run(session, "select id from Task order by ended");
+                assertThat(statements).last(STRING).endsWith("order by t1_0.ended");
+                assertThat(run(
+                                session,
+                                "select id from Task where function('date', ended) = current_date"
+                                        + " - timestampdiff(day, {d '2020-01-31'}, current_date) day"))
+                        .endsWith("[0, 23]");
+            });
+        }
     }
 
     /**
@@ -510,7 +543,8 @@ class HibernateUpgradeTest {
 
         assertThat(warnings)
                 .map(warning -> warning.replaceFirst(" gets the current time as .*", ""))
-                .containsExactlyInAnyOrder("column job.created", "column job.seen", "column job.began", "column task.today");
+                .containsExactlyInAnyOrder(
+                        "column job.created", "column job.seen", "column job.began", "column task.today");
     }
 
     @Test

@@ -53,6 +53,9 @@ final class DateColumns {
     /** The columns that have or may get values in another form than SQLite's {@code current_timestamp}. */
     private final Set<String> bound = ConcurrentHashMap.newKeySet();
 
+    /** The columns that an entity's insert may leave to their default. */
+    private final Set<String> omitted = ConcurrentHashMap.newKeySet();
+
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     DateColumns(DateStorage storage) {
@@ -163,19 +166,22 @@ final class DateColumns {
     }
 
     /** Records whether the database generates all values of an attribute, or the entity binds some. */
-    void addWriter(EntityPersister entity, AttributeMapping attribute) {
+    void addWriter(EntityPersister entity, AttributeMapping attribute, boolean insertsDynamically) {
         if (attribute.isPluralAttributeMapping()) {
             return;
         }
         Generator generator = attribute.getGenerator();
         boolean inDatabase = generator != null && generator.generatedOnExecution();
         attribute.forEachSelectable((index, column) -> {
-            boolean binds = (column.isInsertable() && !(inDatabase && generator.generatesOnInsert()))
-                    || (column.isUpdateable()
-                            && entity.getPropertyUpdateability()[attribute.getStateArrayPosition()]
-                            && !(inDatabase && generator.generatesOnUpdate()));
-            (binds ? bound : generated)
-                    .add(name(column.getContainingTableExpression(), column.getSelectionExpression()));
+            String name = name(column.getContainingTableExpression(), column.getSelectionExpression());
+            boolean inserts = column.isInsertable() && !(inDatabase && generator.generatesOnInsert());
+            boolean updates = column.isUpdateable()
+                    && entity.getPropertyUpdateability()[attribute.getStateArrayPosition()]
+                    && !(inDatabase && generator.generatesOnUpdate());
+            (inserts || updates ? bound : generated).add(name);
+            if (!inserts || insertsDynamically) {
+                omitted.add(name);
+            }
         });
     }
 
@@ -213,13 +219,20 @@ final class DateColumns {
         }
     }
 
-    /** Finds the indexed columns, and the empty columns whose default writes the current time as text. */
+    /**
+     * Finds the indexed columns, and those whose default writes the current time as text. Follows {@link #addWriter}.
+     */
     void readSchema(Connection connection) throws SQLException {
         indexed.addAll(find(connection, "pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE true"));
-        find(connection, "pragma_table_info(t.name) c WHERE (dflt_value LIKE 'current%' OR dflt_value LIKE 'date%')")
-                .stream()
-                .filter(name -> isEmpty(name) && DateExpressions.recognizesUtcText(storage))
-                .forEach(mixed::add);
+        for (String name : find(
+                connection,
+                "pragma_table_info(t.name) c WHERE dflt_value NOT LIKE '%localtime%'"
+                        + " AND (dflt_value LIKE 'current%' OR dflt_value LIKE 'date%')")) {
+            indexed.remove(name);
+            if (isEmpty(name) && omitted.contains(name) && DateExpressions.recognizesUtcText(storage)) {
+                mixed.add(name);
+            }
+        }
     }
 
     /** Returns the names of the columns {@code c} that a source yields for the tables {@code t}. */

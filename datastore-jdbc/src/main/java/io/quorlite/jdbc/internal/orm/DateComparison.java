@@ -47,9 +47,20 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
     }
 
     private String converted() {
-        return sides.stream().anyMatch(DateExpressions::isNativeText)
-                ? format.formatted(dates.besideNativeText(sides, mixed::includes).toArray())
-                : with(side -> dates.comparing(sides).as(Kind.INSTANT, side));
+        if (sides.stream().noneMatch(DateExpressions::isNativeText)) {
+            return with(side -> dates.comparing(sides).as(Kind.INSTANT, side));
+        }
+        String local = format.formatted(dates.besideNativeText(sides).toArray());
+        String isUtc = dates.readsUtcDay(sides);
+        return isUtc == null
+                ? local
+                : "iif(%s,%s,%s)"
+                        .formatted(
+                                isUtc,
+                                format.formatted(dates.withUtcText()
+                                        .besideNativeText(sides)
+                                        .toArray()),
+                                local);
     }
 
     private List<Expression> columns() {
@@ -92,7 +103,9 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
     private @Nullable String withNumbers() {
         List<Expression> columns = columns();
         boolean hasNow = sides.stream().flatMap(DateExpressions::partsOf).anyMatch(DateExpressions::derivesFromNow);
-        if (sides.stream().anyMatch(side -> side.getColumnReference() == null && (isMixed(side) || (hasNow && mixed.wasEmpty(side))))) {
+        if (sides.stream()
+                .anyMatch(side ->
+                        side.getColumnReference() == null && (isMixed(side) || (hasNow && mixed.wasEmpty(side))))) {
             return converted();
         }
         boolean checksForText = sides.stream().anyMatch(side -> isMixed(side) || side instanceof FunctionExpression)

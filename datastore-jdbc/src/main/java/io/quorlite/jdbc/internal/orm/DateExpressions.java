@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.TimeZone;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -175,18 +174,39 @@ record DateExpressions(
     }
 
     /**
-     * Returns the sides of a comparison with one of SQLite's own date functions, with dates as text in one zone.
-     *
-     * @param isMixed tests whether an expression may yield stored UTC text
+     * Returns the condition that one of SQLite's own date functions reads UTC text in a comparison with the current
+     * date, or null if no row can meet that condition.
      */
-    Stream<String> besideNativeText(List<Expression> sides, Predicate<SqlAstNode> isMixed) {
-        boolean isUtcDay = sides.stream().flatMap(DateExpressions::termsOf).anyMatch(DateExpressions::derivesFromNow)
-                && sides.stream()
-                        .filter(side -> isNativeText(side) && !isLocalized(side))
-                        .flatMap(side -> ((FunctionExpression) side).getArguments().stream())
-                        .anyMatch(source -> isTimestamp(Kind.of(source)) && isMixed.test(source));
-        boolean inUtc = isUtcDay || sides.stream().anyMatch(DateExpressions::mentionsNow);
-        DateExpressions form = isUtcDay ? withUtcText() : this;
+    @Nullable String readsUtcDay(List<Expression> sides) {
+        if (!recognizesUtcText(storage)
+                || sides.stream()
+                        .flatMap(DateExpressions::termsOf)
+                        .noneMatch(term -> derivesFromNow(term) && Kind.of(term) == Kind.DATE)) {
+            return null;
+        }
+        return sides.stream()
+                .filter(side -> isNativeText(side) && !isLocalized(side))
+                .flatMap(side -> ((FunctionExpression) side).getArguments().stream())
+                .filter(source ->
+                        (isTimestamp(Kind.of(source)) || Kind.of(source) == Kind.DATE) && !derivesFromNow(source))
+                .findFirst()
+                .map(source -> Kind.of(source) == Kind.DATE
+                        ? isGeneratedDate(operands.apply(source))
+                        : isForeignText(operands.apply(source)))
+                .orElse(null);
+    }
+
+    /** Returns the condition that a date is stored as a whole timestamp in UTC. A script writes midnight instead. */
+    private static String isGeneratedDate(String value) {
+        return "%1$s=datetime(%1$s) and time(%1$s)<>'00:00:00'".formatted(value);
+    }
+
+    /**
+     * Returns the sides of a comparison with one of SQLite's own date functions, with dates as text in one zone. After
+     * {@link #withUtcText}, the current date is UTC's.
+     */
+    Stream<String> besideNativeText(List<Expression> sides) {
+        boolean inUtc = utcText || sides.stream().anyMatch(DateExpressions::mentionsNow);
         // Hibernate does not know the type of those functions, and therefore neither that of a parameter beside them.
         Kind untyped = sides.stream()
                 .filter(side -> nameOf(side).matches("date|datetime"))
@@ -197,23 +217,25 @@ record DateExpressions(
                 .orElse(null);
         return sides.stream().map(side -> {
             if (isNativeText(side) && hasDateArgument((FunctionExpression) side)) {
-                return form.nativeCall((FunctionExpression) side, inUtc);
+                return nativeCall((FunctionExpression) side, inUtc);
             }
             boolean isUntyped = Kind.of(side) == null && side instanceof SqmParameterInterpretation;
-            return form.text(side, isUntyped ? untyped : Kind.of(side), inUtc);
+            return text(side, isUntyped ? untyped : Kind.of(side), inUtc);
         });
     }
 
     /** Returns whether an expression or a native call has the current timestamp, which is in UTC for SQLite. */
     private static boolean mentionsNow(SqlAstNode node) {
         if (isNativeText(node)) {
-            return ((FunctionExpression) node).getArguments().stream().anyMatch(DateExpressions::mentionsNow) && !isLocalized(node);
+            return ((FunctionExpression) node).getArguments().stream().anyMatch(DateExpressions::mentionsNow)
+                    && !isLocalized(node);
         }
         return isLiteral(node, "now") || (derivesFromNow(node) && isTimestamp(Kind.of(node)));
     }
 
     private static boolean isLocalized(SqlAstNode call) {
-        return ((FunctionExpression) call).getArguments().stream().anyMatch(argument -> isLiteral(argument, "localtime"));
+        return ((FunctionExpression) call)
+                .getArguments().stream().anyMatch(argument -> isLiteral(argument, "localtime"));
     }
 
     private static boolean isLiteral(SqlAstNode node, String text) {
@@ -228,7 +250,8 @@ record DateExpressions(
         }
         if (derivesFromNow(node) && kind == Kind.DATE && inUtc && utcText) {
             // The other side is a date in UTC, so the distance from today counts from UTC's today.
-            return "date(unixepoch()+(%s-%s)/1000,'unixepoch')".formatted(local(node), DateSql.startOfDay(DateSql.now(zone(kind))));
+            return "date(unixepoch()+(%s-%s)/1000,'unixepoch')"
+                    .formatted(local(node), DateSql.startOfDay(DateSql.now(zone(kind))));
         }
         if (derivesFromNow(node)) {
             return asUtcText(kind, node);
@@ -308,7 +331,8 @@ record DateExpressions(
                     yield DateSql.extract(unitOf(call), local(source));
                 }
                 boolean isUtc = readsMixedTable.getAsBoolean() && isTimestamp(type);
-                yield DateSql.extract("EPOCH", isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : millis(source, zone(type)));
+                yield DateSql.extract(
+                        "EPOCH", isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : millis(source, zone(type)));
             }
             case "format", "strftime", "date", "time", "datetime", "julianday", "unixepoch" -> {
                 FunctionExpression function = (FunctionExpression) call;
@@ -424,9 +448,9 @@ record DateExpressions(
         if (utcText && kind == Kind.TIMESTAMP) {
             String utc = DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone);
             text = storage.isNumeric() ? utc : "iif(" + isForeignText(value) + "," + utc + "," + text + ")";
-        } else if (utcText && kind == Kind.DATE) { // a generated date is a whole timestamp; scripts write midnight
+        } else if (utcText && kind == Kind.DATE) {
             String day = cut(kind, DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone(kind)));
-            text = "iif(%1$s=datetime(%1$s) and time(%1$s)<>'00:00:00',%2$s,%3$s)".formatted(value, DateSql.shift(day, zone(kind), zone), text);
+            text = "iif(%s,%s,%s)".formatted(isGeneratedDate(value), DateSql.shift(day, zone(kind), zone), text);
         }
         if (!storage.isNumeric()) {
             return text;

@@ -75,10 +75,14 @@ public final class MappingCheck implements Integrator {
                     run(connection -> checkConstraints(connection, model), services, true);
                 }
                 if (isQuorlite) {
-                    run(columns.get()::readSchema, services, true);
                     factory.getMappingMetamodel()
-                            .forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(
-                                    attribute -> columns.get().addWriter(entity, attribute)));
+                            .forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(attribute -> columns.get()
+                                    .addWriter(
+                                            entity,
+                                            attribute,
+                                            model.getEntityBinding(entity.getEntityName())
+                                                    .useDynamicInsert())));
+                    run(columns.get()::readSchema, services, true);
                 }
             }
         });

@@ -43,6 +43,7 @@ import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
 import org.hibernate.sql.ast.tree.predicate.BetweenPredicate;
 import org.hibernate.sql.ast.tree.predicate.InListPredicate;
 import org.hibernate.sql.ast.tree.predicate.InSubQueryPredicate;
+import org.hibernate.sql.ast.tree.predicate.LikePredicate;
 import org.hibernate.sql.ast.tree.select.QuerySpec;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.ast.tree.select.SortSpecification;
@@ -286,7 +287,8 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         Kind kind = Kind.of(expression);
         String sql = asText(expression);
         if (sql == null) {
-            sql = (besideNow.contains(expression) ? dates.withUtcText() : dates).translate(expression, neededKind(expression));
+            sql = (besideNow.contains(expression) ? dates.withUtcText() : dates)
+                    .translate(expression, neededKind(expression));
         }
         if (expression instanceof FunctionExpression call) {
             List<? extends SqlAstNode> arguments = call.getArguments();
@@ -451,7 +453,14 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitInListPredicate(InListPredicate list) {
-        prepareSides(Stream.concat(Stream.of(list.getTestExpression()), list.getListExpressions().stream()).toList());
+        List<Expression> sides = Stream.concat(Stream.of(list.getTestExpression()), list.getListExpressions().stream())
+                .toList();
+        if (DateExpressions.isNativeText(sides.get(0)) && sides.stream().anyMatch(DateExpressions::derivesFromNow)) {
+            String items = String.join(",", Collections.nCopies(sides.size() - 1, "%s"));
+            compareDates(sides, (list.isNegated() ? "%s not in (" : "%s in (") + items + ")");
+            return;
+        }
+        prepareSides(sides);
         if (DateExpressions.partsOf(list.getTestExpression()).anyMatch(mixed::includes)
                 && list.getListExpressions().stream().anyMatch(DateExpressions::derivesFromNow)) {
             DateExpressions utc = dates.withUtcText();
@@ -478,14 +487,23 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         super.visitInListPredicate(list);
     }
 
+    @Override
+    public void visitLikePredicate(LikePredicate like) {
+        prepareSides(List.of(like.getMatchExpression(), like.getPattern()));
+        super.visitLikePredicate(like);
+    }
+
     /** Makes the current time match the strings, and the fields of stored text, that a condition compares with it. */
     private void prepareSides(List<Expression> sides) {
         if (sides.stream().anyMatch(this::isString)) {
             strings.addAll(sides);
         }
-        List<SqlAstNode> terms = sides.stream().flatMap(DateExpressions::termsOf).toList();
+        List<SqlAstNode> terms =
+                sides.stream().flatMap(DateExpressions::termsOf).toList();
         if (terms.stream().anyMatch(DateExpressions::derivesFromNow)
-                && terms.stream().anyMatch(term -> mixed.includes(term) || (Kind.of(term) == Kind.TIMESTAMP && mixed.wasEmpty(term)))) {
+                && terms.stream()
+                        .anyMatch(term ->
+                                mixed.includes(term) || (Kind.of(term) == Kind.TIMESTAMP && mixed.wasEmpty(term)))) {
             terms.stream().filter(term -> Kind.of(term) == null).forEach(besideNow::add);
         }
     }
