@@ -63,6 +63,11 @@ public final class Failover {
         return leader.term();
     }
 
+    /** Returns the time since this member learned of the last known leader. */
+    public long leaderAgeMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - leader.sinceNanos());
+    }
+
     /** Returns whether this member has lost the leader of {@code term}, so that writes sent there are in doubt. */
     public boolean isInDoubt(long term) {
         Leader now = leader;

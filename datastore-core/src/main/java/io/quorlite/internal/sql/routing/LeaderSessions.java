@@ -7,6 +7,7 @@ import io.quorlite.jdbc.session.internal.remote.HostedClient;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationStatus;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,14 +77,16 @@ public final class LeaderSessions implements AutoCloseable {
             return;
         }
         host.closeIdleSessions();
-        boolean leads = replication.status().isLeader();
-        long term = failover.term();
+        // The role and the term come from one status. A session of a later term has begun since that status was read.
+        ReplicationStatus status = replication.status();
+        long firstOpenTerm = status.isLeader() ? status.term() : status.term() + 1;
         members.keySet().stream()
-                .filter(sender -> !leads || sender.term() < term)
+                .filter(sender -> sender.term() < firstOpenTerm)
                 .forEach(this::closeSessionsOf);
         for (MemberProgress progress : replication.progress()) {
-            if (progress.silentMillis() > UNREACHABLE_MILLIS) {
-                closeSessionsOf(new Sender(progress.memberId(), term));
+            // A follower counts as silent for ever until its first response to a new leader.
+            if (progress.silentMillis() > UNREACHABLE_MILLIS && failover.leaderAgeMillis() > UNREACHABLE_MILLIS) {
+                closeSessionsOf(new Sender(progress.memberId(), status.term()));
             }
         }
     }

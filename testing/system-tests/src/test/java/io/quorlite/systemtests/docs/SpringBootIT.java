@@ -99,6 +99,9 @@ class SpringBootIT {
     }
 
     private void start(int instance, String... properties) throws IOException {
+        if (instances.containsKey(instance)) {
+            System.out.println(log(instance)); // the new process overwrites the log
+        }
         List<String> command = new ArrayList<>(List.of(
                 BUILT.resolve("jdk-" + (17 + 4 * instance) + "/bin/java").toString(),
                 "-Xmx256m",
