@@ -235,6 +235,16 @@ class HibernateUpgradeTest {
         return configuration.buildSessionFactory();
     }
 
+    /** Returns a list that receives the SQL of the factories that are built afterwards. */
+    private List<String> recordStatements() {
+        List<String> statements = new ArrayList<>();
+        settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
+            statements.add(sql);
+            return sql;
+        });
+        return statements;
+    }
+
     private static void persist(Session session, int id) {
         Job job = new Job();
         job.id = id;
@@ -287,11 +297,9 @@ class HibernateUpgradeTest {
                 .toList();
     }
 
-    private List<String> observeFirstRun(String dateClass, boolean community) throws InterruptedException {
-        // The queries compare the hour in which the rows were written with the current hour.
-        long secondsLeft = 3600 - Instant.now().getEpochSecond() % 3600;
-        Thread.sleep(secondsLeft < 40 ? 1000 * secondsLeft : 0);
-        try (SessionFactory factory = factory(database(community + ".db", dateClass), community)) {
+    private List<String> observeFirstRun(String dateClass, boolean community, Instant hour) {
+        DataSource database = database(community + "-" + hour.getEpochSecond() + ".db", dateClass);
+        try (SessionFactory factory = factory(database, community)) {
             factory.inTransaction(session -> {
                 for (int year : List.of(2020, 2090)) {
                     Task task = new Task();
@@ -308,10 +316,20 @@ class HibernateUpgradeTest {
     /** At any time, the date differs from UTC's in one of the two extreme zones. */
     @ParameterizedTest
     @CsvSource({"UTC, integer", "Etc/GMT+12, integer", "Etc/GMT-12, integer", "Etc/GMT+12, text", "Etc/GMT-12, real"})
-    void keepsResultsOfConvertedColumnsDefaultsAndFields(String zone, String dateClass) throws InterruptedException {
+    void keepsResultsOfConvertedColumnsDefaultsAndFields(String zone, String dateClass) {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
 
-        assertThat(observeFirstRun(dateClass, false)).containsExactlyElementsOf(observeFirstRun(dateClass, true));
+        // The queries compare the hour of the rows with the current hour, so a run must lie within one hour.
+        Instant hour;
+        List<String> expected;
+        List<String> actual;
+        do {
+            hour = Instant.now().truncatedTo(ChronoUnit.HOURS);
+            expected = observeFirstRun(dateClass, true, hour);
+            actual = observeFirstRun(dateClass, false, hour);
+        } while (!hour.equals(Instant.now().truncatedTo(ChronoUnit.HOURS)));
+
+        assertThat(actual).containsExactlyElementsOf(expected);
     }
 
     @ParameterizedTest
@@ -326,11 +344,7 @@ class HibernateUpgradeTest {
     @CsvSource({"Etc/GMT+12", "Etc/GMT-12"})
     void keepsLocalDayAndIndexOfBoundColumnWithDefault(String zone) {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
-        List<String> statements = new ArrayList<>();
-        settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
-            statements.add(sql);
-            return sql;
-        });
+        List<String> statements = recordStatements();
         try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
             factory.inTransaction(session -> {
                 for (int hour : List.of(0, 23)) {
@@ -492,11 +506,7 @@ class HibernateUpgradeTest {
 
     @Test
     void keepsIndexesUsableUntilColumnGetsSecondForm() {
-        List<String> statements = new ArrayList<>();
-        settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
-            statements.add(sql);
-            return sql;
-        });
+        List<String> statements = recordStatements();
         try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
             factory.inTransaction(session -> {
                 persist(session, 1);
