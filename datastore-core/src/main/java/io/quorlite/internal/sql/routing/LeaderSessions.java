@@ -84,7 +84,7 @@ public final class LeaderSessions implements AutoCloseable {
                 .filter(sender -> sender.term() < firstOpenTerm)
                 .forEach(this::closeSessionsOf);
         for (MemberProgress progress : replication.progress()) {
-            // A follower counts as silent for ever until its first response to a new leader.
+            // A follower's silentMillis is Long.MAX_VALUE until its first response to a new leader.
             if (progress.silentMillis() > UNREACHABLE_MILLIS && failover.leaderAgeMillis() > UNREACHABLE_MILLIS) {
                 closeSessionsOf(new Sender(progress.memberId(), status.term()));
             }
