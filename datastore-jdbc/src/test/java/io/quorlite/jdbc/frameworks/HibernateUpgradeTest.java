@@ -105,6 +105,19 @@ class HibernateUpgradeTest {
     delete from Task where expires > current_timestamp
     select id from Task where current_date between due and current_date + 1 day or due in (current_date)
     select id from Task where coalesce(due, current_date) > current_date
+    delete from Task where expires > (select current_timestamp)
+    delete from Task where (select max(expires) from Task) > (select (select current_timestamp))
+    delete from Task where expires > coalesce((select local datetime from Task where id = 2020), current_timestamp)
+    select id from Task where due between (select current_date) and (select max(due) from Task)
+    select id from Task where (due, id) < (current_date, 0)
+    update Task set due = local date; select id from Task where (id, due) in (select t.id, current_date from Task t)
+    update Task set due = (select local date) where id = 2020; !select length(due) from Task
+    update Task set due = local date where id = 2020; select id from Task where due in (select current_date from Task)
+    update Task set due = local date; select id from Task where due in (select current_date union select max(due) from Task where id = 0)
+    update Task set due = local date; select id from Task where current_date in (select due from Task)
+    update Task set due = local date; select id from Task where (id, due) in ((2020, current_date), (0, current_date))
+    update Task set due = local date; select case due when current_date then 1 else 0 end from Task
+    update Task set due = local date; select id from Task where nullif(due, current_date) is null
     update Task set due = local date, expires = local datetime; !select length(due), length(expires) from Task
     select length(cast(sql('date(?)', current_timestamp) as String)), length(function('timediff', current_timestamp, created)) from Task
     delete from Task where coalesce(ended, created) > current_timestamp
@@ -338,6 +351,21 @@ class HibernateUpgradeTest {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
 
         assertThat(observe(dateClass, false)).containsExactlyElementsOf(observe(dateClass, true));
+    }
+
+    /** The community's dialect swaps the operands of {@code ALL} and {@code ANY}, so it cannot be the reference. */
+    @Test
+    void comparesConvertedColumnWithCurrentTimeInQuantifiedSubquery() {
+        try (SessionFactory factory = factory(database("new.db", "integer"), false)) {
+            factory.inTransaction(session -> {
+                run(session, "!insert into Task(id, due, today) values (1, '2020-01-31', 0), (2, '2090-01-31', 0)");
+
+                assertThat(run(session, "select id from Task where due < all (select current_date from Task)"))
+                        .endsWith("[1]");
+                assertThat(run(session, "select id from Task where current_date > any (select due from Task)"))
+                        .endsWith("[1, 2]");
+            });
+        }
     }
 
     @ParameterizedTest

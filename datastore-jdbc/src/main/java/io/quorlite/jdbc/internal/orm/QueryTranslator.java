@@ -40,10 +40,12 @@ import org.hibernate.sql.ast.tree.expression.SqlSelectionExpression;
 import org.hibernate.sql.ast.tree.expression.SqlTuple;
 import org.hibernate.sql.ast.tree.expression.SqlTupleContainer;
 import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
+import org.hibernate.sql.ast.tree.insert.Values;
 import org.hibernate.sql.ast.tree.predicate.BetweenPredicate;
 import org.hibernate.sql.ast.tree.predicate.InListPredicate;
 import org.hibernate.sql.ast.tree.predicate.InSubQueryPredicate;
 import org.hibernate.sql.ast.tree.predicate.LikePredicate;
+import org.hibernate.sql.ast.tree.select.QueryPart;
 import org.hibernate.sql.ast.tree.select.QuerySpec;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.ast.tree.select.SortSpecification;
@@ -267,6 +269,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitSelectStatement(SelectStatement query) {
+        if (strings.contains(query)) {
+            rowsOf(query).forEach(strings::addAll);
+        }
         if (!appendSortKey(query, query)) {
             super.visitSelectStatement(query);
         }
@@ -331,7 +336,10 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     @Override
     protected void visitAnsiCaseSimpleExpression(CaseSimpleExpression expression, Consumer<Expression> results) {
         if (!appendSortKey(expression, expression)) {
-            expression.getWhenFragments().forEach(when -> markNumber(when.getCheckValue(), expression.getFixture()));
+            for (CaseSimpleExpression.WhenFragment when : expression.getWhenFragments()) {
+                markNumber(when.getCheckValue(), expression.getFixture());
+                matchStrings(List.of(expression.getFixture(), when.getCheckValue()));
+            }
             expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
             yields(expression, expression.getOtherwise());
             super.visitAnsiCaseSimpleExpression(expression, results);
@@ -346,21 +354,33 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     protected void visitInsertStatementOnly(InsertSelectStatement insert) {
-        List<List<Expression>> rows = new ArrayList<>();
-        if (insert.getSourceSelectStatement() == null) {
-            insert.getValuesList().forEach(values -> rows.add(values.getExpressions()));
-        } else {
-            insert.getSourceSelectStatement()
-                    .visitQuerySpecs(query -> rows.add(query.getSelectClause().getSqlSelections().stream()
-                            .map(SqlSelection::getExpression)
-                            .toList()));
-        }
+        List<List<Expression>> rows = insert.getSourceSelectStatement() == null
+                ? insert.getValuesList().stream().map(Values::getExpressions).toList()
+                : selectionsOf(insert.getSourceSelectStatement());
         for (List<Expression> row : rows) {
             for (int i = 0; i < Math.min(row.size(), insert.getTargetColumns().size()); i++) {
                 assign(insert.getTargetColumns().get(i), row.get(i));
             }
         }
         super.visitInsertStatementOnly(insert);
+    }
+
+    /** Returns the selected expressions of a query, or of each query of a union. */
+    private static List<List<Expression>> selectionsOf(QueryPart part) {
+        List<List<Expression>> rows = new ArrayList<>();
+        part.visitQuerySpecs(query -> rows.add(query.getSelectClause().getSqlSelections().stream()
+                .map(SqlSelection::getExpression)
+                .toList()));
+        return rows;
+    }
+
+    /** Returns the selections of a subquery, the items of a tuple, or else the expression itself. */
+    private static List<List<Expression>> rowsOf(Expression side) {
+        if (side instanceof SelectStatement query) {
+            return selectionsOf(query.getQueryPart());
+        }
+        SqlTuple tuple = SqlTupleContainer.getSqlTuple(side);
+        return List.of(tuple == null ? List.of(side) : List.copyOf(tuple.getExpressions()));
     }
 
     /** Translates the value of a {@code CurrentTimestamp} attribute. */
@@ -392,13 +412,10 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     protected void renderComparison(Expression left, ComparisonOperator operator, Expression right) {
-        if (right instanceof Any || right instanceof Every) {
-            markNumber(left);
-        }
         if (right instanceof Any any) {
-            append(quantified(operand(left), operator, any.getSubquery(), false));
+            append(quantified(left, operator, any.getSubquery(), false));
         } else if (right instanceof Every every) {
-            append(quantified(operand(left), operator, every.getSubquery(), true));
+            append(quantified(left, operator, every.getSubquery(), true));
         } else if ((operator == ComparisonOperator.EQUAL || operator == ComparisonOperator.NOT_EQUAL)
                 && (isDecimalParameter(left) ? isColumn(right) : isDecimalParameter(right) && isColumn(left))) {
             // A TEXT column holds the parameter's text, and a computed column matches only its number.
@@ -423,11 +440,15 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     @Override
     public void visitInSubQueryPredicate(InSubQueryPredicate predicate) {
         markNumber(predicate.getTestExpression());
+        matchStrings(List.of(predicate.getTestExpression(), predicate.getSubQuery()));
         super.visitInSubQueryPredicate(predicate);
     }
 
     /** Emulates {@code ALL} and {@code ANY}. The superclass swaps their operands. */
-    private String quantified(String value, ComparisonOperator operator, SqlAstNode query, boolean all) {
+    private String quantified(Expression left, ComparisonOperator operator, SelectStatement query, boolean all) {
+        markNumber(left);
+        matchStrings(List.of(left, query));
+        String value = operand(left);
         String rows = operand(query).replaceAll("[()]", ""); // a subquery brings its own parentheses
         if (operator == (all ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL)) {
             return value + (all ? " not in " : " in ") + rows;
@@ -495,9 +516,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     /** Makes the current time match the strings, and the fields of stored text, that a condition compares with it. */
     private void prepareSides(List<Expression> sides) {
-        if (sides.stream().anyMatch(this::isString)) {
-            strings.addAll(sides);
-        }
+        matchStrings(sides);
         List<SqlAstNode> terms =
                 sides.stream().flatMap(DateExpressions::termsOf).toList();
         if (terms.stream().anyMatch(DateExpressions::derivesFromNow)
@@ -505,6 +524,21 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                         .anyMatch(term ->
                                 mixed.includes(term) || (Kind.of(term) == Kind.TIMESTAMP && mixed.wasEmpty(term)))) {
             terms.stream().filter(term -> Kind.of(term) == null).forEach(besideNow::add);
+        }
+    }
+
+    /** Marks the values that a condition compares with a string, position by position in tuples and subqueries. */
+    private void matchStrings(List<Expression> sides) {
+        List<List<Expression>> rows =
+                sides.stream().flatMap(side -> rowsOf(side).stream()).toList();
+        int width = rows.stream().mapToInt(List::size).min().orElse(0);
+        for (int i = 0; i < width; i++) {
+            int position = i;
+            List<Expression> values =
+                    rows.stream().map(row -> row.get(position)).toList();
+            if (values.stream().anyMatch(this::isString)) {
+                strings.addAll(values);
+            }
         }
     }
 
