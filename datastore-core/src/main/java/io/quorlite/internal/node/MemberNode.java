@@ -503,12 +503,9 @@ public final class MemberNode implements AutoCloseable {
 
     private void closeParts() {
         directory.closing();
-        if (replication().isLeader()
-                && replication().members().stream()
-                                .filter(each -> !each.learner())
-                                .count()
-                        > 1) {
-            sql.drain().awaitBeforeClose(); // first, because the open transactions need the proposer
+        // Drain first, because open transactions need the proposer. A follower drains too, as it may still be elected.
+        if (replication().members().stream().filter(each -> !each.learner()).count() > 1) {
+            sql.drain().awaitBeforeClose();
         }
         logParts.proposer().rejectNewCommands(ExceptionMapper.stopped());
         logParts.proposer().awaitIdle(DRAIN_MAX);

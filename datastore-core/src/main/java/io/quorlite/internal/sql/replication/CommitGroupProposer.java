@@ -7,15 +7,19 @@ import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.sql.write.CommitGroupLog;
 import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.internal.support.Loggers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Proposes the log entries of commit groups, and retries an entry until its outcome is known. Thread-safe. */
 public final class CommitGroupProposer implements CommitGroupLog {
+    private static final Logger LOG = Loggers.getLogger(CommitGroupProposer.class);
+
     /** The delay before an entry that the log has rejected is proposed again. */
     private static final long RETRY_MILLIS = 1_000;
 
@@ -50,6 +54,12 @@ public final class CommitGroupProposer implements CommitGroupLog {
                 // Do not discard a large transaction whose earlier chunks are committed.
                 later(() -> propose(entry, term, lost));
             } else if (kind != null || outcome instanceof Outcome.WrongTerm) {
+                LOG.info(
+                        "the Raft log rejected an SQL commit of term {}, so its clients must retry: {}",
+                        term,
+                        failure == null
+                                ? "the term has ended"
+                                : ExceptionMapper.of(failure).getMessage());
                 notifyLost(lost);
             }
         });

@@ -84,15 +84,22 @@ public final class DatabaseSessions implements EmbeddedNodes.Node {
         return new RoutingSession(
                 openLocal(database, null),
                 () -> new RemoteSession(leaders.get(), id, false),
-                // Use the local session if the database is closed, so that it reports the error. A forwarded client
-                // would retry forever.
-                () -> leading.getAsBoolean() || database.isClosed(),
+                writesLocally(database),
                 database::isClosed,
                 new CallRepeater(failover, timeoutNanos, database.hangNanosMin()));
     }
 
     private Session openLocal(SqlDatabase database, DrainableSession.@Nullable Origin origin) throws SessionException {
-        return new DrainableSession(drain, origin, permit -> database.open(barrier(database), leading, timer, permit));
+        return new DrainableSession(
+                drain,
+                writesLocally(database),
+                origin,
+                permit -> database.open(barrier(database), leading, timer, permit));
+    }
+
+    /** A closed database takes writes locally, so that it reports the error. A forwarded client would retry forever. */
+    private BooleanSupplier writesLocally(SqlDatabase database) {
+        return () -> leading.getAsBoolean() || database.isClosed();
     }
 
     /**

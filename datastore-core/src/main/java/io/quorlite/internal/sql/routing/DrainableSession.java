@@ -36,6 +36,7 @@ final class DrainableSession implements Session, CallObserver {
     record Origin(long term, BooleanSupplier receipts) {}
 
     private final WriteDrain drain;
+    private final BooleanSupplier leading;
     private final @Nullable Origin origin;
     private final Session session;
     private final AtomicBoolean counted = new AtomicBoolean();
@@ -44,9 +45,16 @@ final class DrainableSession implements Session, CallObserver {
     private volatile long callId;
     private volatile String threadTag = ""; // a drain admits a tagged call, because an open transaction waits for it
 
-    /** Opens a session. {@code origin} is null for this member's own clients. */
-    DrainableSession(WriteDrain drain, @Nullable Origin origin, Opener opener) throws SessionException {
+    /**
+     * Opens a session.
+     *
+     * @param leading whether this member is the leader right now; must not block
+     * @param origin null for this member's own clients
+     */
+    DrainableSession(WriteDrain drain, BooleanSupplier leading, @Nullable Origin origin, Opener opener)
+            throws SessionException {
         this.drain = drain;
+        this.leading = leading;
         this.origin = origin;
         this.session = opener.open(new Permit());
     }
@@ -55,8 +63,7 @@ final class DrainableSession implements Session, CallObserver {
         @Override
         public boolean allowsLock(long term) {
             BooleanSupplier call = movable;
-            return (origin == null || origin.term() == term)
-                    && !(drain.isDraining() && threadTag.isEmpty() && call != null && call.getAsBoolean());
+            return (origin == null || origin.term() == term) && !(call != null && redirects() && call.getAsBoolean());
         }
 
         @Override
@@ -117,10 +124,18 @@ final class DrainableSession implements Session, CallObserver {
         if (counted.compareAndSet(false, true)) {
             drain.enter();
         }
-        if (drain.isDraining() && threadTag.isEmpty() && !session.hasConnectionState() && repeatable.getAsBoolean()) {
+        if (redirects() && !session.hasConnectionState() && repeatable.getAsBoolean()) {
             throw new SessionException(
                     Condition.CONFLICT, SqlFailure.leaderChanged().getMessage());
         }
+    }
+
+    /**
+     * Returns whether a new transaction must go to the next leader. A successful transfer ends the drain after this
+     * member has stepped down, but possibly before the database rejects writes. The drain is therefore read first.
+     */
+    private boolean redirects() {
+        return drain.rejects(!threadTag.isEmpty()) || !leading.getAsBoolean();
     }
 
     private void callEnded() {

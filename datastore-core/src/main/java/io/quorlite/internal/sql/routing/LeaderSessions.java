@@ -49,7 +49,8 @@ public final class LeaderSessions implements AutoCloseable {
 
     public CompletableFuture<byte[]> handle(ForwardedSqlRequest request) {
         long term = failover.term();
-        if (request.term() != 0 && request.term() != term) {
+        // A new leader accepts requests just before Failover learns its term.
+        if (failover.isInDoubt(term) || (request.term() != 0 && request.term() != term)) {
             return CompletableFuture.failedFuture(LeaderRetries.notLeader());
         }
         Client client = members.computeIfAbsent(new Sender(request.memberId(), term), this::connect);
@@ -68,10 +69,7 @@ public final class LeaderSessions implements AutoCloseable {
         return new Client(host.connect((id, create) -> sessions.leaderSource(id, origin)), wantsReceipts);
     }
 
-    /**
-     * Closes abandoned sessions: idle ones, those of unreachable members, and all if this member is no longer the
-     * leader.
-     */
+    /** Closes abandoned sessions: idle ones, those of unreachable members, and those of an ended leadership. */
     public void tick() {
         if (members.isEmpty()) {
             return;
@@ -85,7 +83,9 @@ public final class LeaderSessions implements AutoCloseable {
                 .forEach(this::closeSessionsOf);
         for (MemberProgress progress : replication.progress()) {
             // A follower's silentMillis is Long.MAX_VALUE until its first response to a new leader.
-            if (progress.silentMillis() > UNREACHABLE_MILLIS && failover.leaderAgeMillis() > UNREACHABLE_MILLIS) {
+            if (progress.silentMillis() > UNREACHABLE_MILLIS
+                    && failover.term() == status.term()
+                    && failover.leaderAgeMillis() > UNREACHABLE_MILLIS) {
                 closeSessionsOf(new Sender(progress.memberId(), status.term()));
             }
         }

@@ -1,15 +1,19 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.internal.support.Loggers;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
 
 /**
  * Counts the SQL work that depends on this member's leadership, so that a planned transfer can wait for it.
  * Thread-safe.
  */
 public final class WriteDrain {
+    private static final Logger LOG = Loggers.getLogger(WriteDrain.class);
+
     /** How long open transactions may delay a leadership transfer. New SQL writes wait meanwhile. */
     static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -19,6 +23,7 @@ public final class WriteDrain {
     private final LongSupplier nanoClock;
     private final AtomicInteger open = new AtomicInteger();
     private volatile boolean draining;
+    private volatile boolean drained; // whether the transfer may proceed
     private boolean closing; // guarded by this, as is the next field
     private long sinceNanos;
 
@@ -28,9 +33,7 @@ public final class WriteDrain {
         this.nanoClock = nanoClock;
     }
 
-    /**
-     * Counts a transaction or an unsent response. Call it before {@link #isDraining}, so that a drain cannot miss it.
-     */
+    /** Counts a transaction or an unsent response. Call it before {@link #rejects}, so that a drain cannot miss it. */
     void enter() {
         open.incrementAndGet();
     }
@@ -43,18 +46,38 @@ public final class WriteDrain {
         return draining;
     }
 
+    /**
+     * Returns whether a new transaction must wait for the next leader.
+     *
+     * @param nested whether the client's thread has another transaction open, for which the drain may be waiting
+     */
+    boolean rejects(boolean nested) {
+        return nested ? drained : draining;
+    }
+
     /** Starts or continues to drain, and returns whether the transfer may proceed. */
     public synchronized boolean advance() {
         if (!draining) {
             draining = true;
             sinceNanos = nanoClock.getAsLong();
         }
-        return open.get() == 0 || nanoClock.getAsLong() - sinceNanos >= limitNanos;
+        if (!drained && open.get() == 0) {
+            drained = true;
+            drained = open.get() == 0; // a nested transaction may have entered before it saw the flag
+        }
+        if (!drained && nanoClock.getAsLong() - sinceNanos >= limitNanos) {
+            drained = true;
+            LOG.warn(
+                    "open SQL transactions did not end within {} ms, so the leadership transfer rolls them back; their clients must retry",
+                    TimeUnit.NANOSECONDS.toMillis(limitNanos));
+        }
+        return drained;
     }
 
     /** Admits new transactions again, unless the member is closing. */
     public synchronized void end() {
         draining &= closing;
+        drained &= closing;
     }
 
     /** Drains permanently, and blocks until the transfer may proceed. */

@@ -14,6 +14,7 @@ import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.ThreadTag;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ class DrainableSessionTest {
     private long now;
     private final WriteDrain drain = new WriteDrain(Long.MAX_VALUE, () -> now);
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+    private volatile boolean leading = true;
     private Datastore store;
 
     @BeforeEach
@@ -55,7 +57,8 @@ class DrainableSessionTest {
     private Session open(int termsAgo) throws SessionException {
         SqlDatabase database = Objects.requireNonNull(DatastoreAccess.database(store, "app"));
         var origin = new DrainableSession.Origin(store.status().replication().term() - termsAgo, () -> false);
-        return new DrainableSession(drain, origin, permit -> database.open(() -> {}, () -> true, threads, permit));
+        return new DrainableSession(
+                drain, () -> leading, origin, permit -> database.open(() -> {}, () -> true, threads, permit));
     }
 
     @Test
@@ -86,6 +89,36 @@ class DrainableSessionTest {
             reader.execute(INSERT);
             reader.commit();
             assertThat(drain.advance()).isTrue();
+        }
+    }
+
+    /**
+     * A database learns of the lost leadership through its apply queue, which can be later than the end of the drain.
+     */
+    @Test
+    void formerLeaderRejectsDelayedTransactionAfterDrainHasEnded() throws Exception {
+        try (Session delayed = open(0)) {
+            assertThat(drain.advance()).isTrue();
+            leading = false;
+            drain.end();
+
+            assertThatThrownBy(() -> delayed.begin(Transaction.DEFERRED)).hasMessageContaining("the leader changed");
+            assertThatThrownBy(() -> delayed.execute(INSERT)).hasMessageContaining("the leader changed");
+        }
+    }
+
+    @Test
+    void admitsTaggedCallOnlyWhileDrainWaits() throws Exception {
+        Request tagged = Request.of(ThreadTag.random() + INSERT.sql());
+        try (Session outer = open(0);
+                Session nested = open(0)) {
+            outer.begin(Transaction.DEFERRED);
+            assertThat(drain.advance()).isFalse();
+            nested.execute(tagged);
+            outer.commit();
+            assertThat(drain.advance()).isTrue();
+
+            assertThatThrownBy(() -> nested.execute(tagged)).hasMessageContaining("the leader changed");
         }
     }
 

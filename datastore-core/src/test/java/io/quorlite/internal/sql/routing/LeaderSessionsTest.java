@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.routing;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,6 +48,7 @@ class LeaderSessionsTest {
     };
 
     private volatile long now;
+    private final Failover failover = new Failover(replication, () -> now);
     private long silentMillis;
     private long term;
     private Datastore store;
@@ -62,7 +64,6 @@ class LeaderSessionsTest {
         }
         term = store.status().replication().term();
         report(Role.LEADER, term);
-        Failover failover = new Failover(replication, () -> now);
         failover.leaderChanged(1, term);
         var sql = DatastoreAccess.node(store).sql();
         leader = new LeaderSessions(replication, failover, sql.sessions(), sql.drain());
@@ -116,6 +117,14 @@ class LeaderSessionsTest {
         now = Duration.ofSeconds(6).toNanos();
 
         assertClosed();
+    }
+
+    @Test
+    void rejectsCallUntilItKnowsItsOwnTerm() {
+        failover.leaderChanged(0, term);
+
+        assertThat(leader.handle(new ForwardedSqlRequest(FOLLOWER, term, new byte[0])))
+                .isCompletedExceptionally();
     }
 
     @Test
