@@ -127,6 +127,9 @@ class HibernateUpgradeTest {
     !update Task set ended = current_timestamp; select id from Task where coalesce(ended, ended) <= current_timestamp
     select id from Task where function('date', created) = current_date and function('date', seen) = function('date', current_date)
     select id from Task where function('date', today) in (current_date, current_date - 2 day)
+    select id from Task where function('date', created) in (select current_date)
+    select id from Task where (function('date', created), id) = (current_date, 2020)
+    select case function('date', created) when current_date then 1 else 0 end from Task
     select id from Task where cast(created as String) like concat(current_date, '%')
     select id from Task where day(seen) = day(current_date) and hour(seen) = hour(current_timestamp)
     select id from Task where day(current_date) - day(created) = 0 and hour(created) in (hour(current_timestamp), 24)

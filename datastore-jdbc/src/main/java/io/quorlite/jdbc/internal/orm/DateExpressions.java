@@ -243,7 +243,7 @@ record DateExpressions(
     }
 
     /** Returns a date in a form that SQLite's own date functions read, and any other expression unchanged. */
-    private String text(SqlAstNode node, @Nullable Kind kind, boolean inUtc) {
+    String text(SqlAstNode node, @Nullable Kind kind, boolean inUtc) {
         String value = operands.apply(node);
         if (kind == null || kind == Kind.UTC_TIME || !recognizesUtcText(storage)) {
             return value;

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.community.dialect.SQLiteSqlAstTranslator;
@@ -160,6 +161,11 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         return strings.contains(node) || SqlTypes.isCharacterType(DateExpressions.typeOf(node));
     }
 
+    /** Returns whether an expression is a string, or the result of one of SQLite's own date functions. */
+    private boolean isText(SqlAstNode node) {
+        return isString(node) || DateExpressions.isNativeText(node);
+    }
+
     /** Makes Hibernate translate its cached queries again, because a column gets values in a second form. */
     private void discardPlansIf(boolean outdated) {
         if (outdated) {
@@ -174,7 +180,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 && strings.contains(value)
                 && DateExpressions.derivesFromNow(value)
                 && dates.storage().dateClass() != DateStorage.DateClass.ISO) {
-            return dates.asUtcText(own, value);
+            return besideNow.contains(value) ? dates.withUtcText().text(value, own, true) : dates.asUtcText(own, value);
         }
         String column = targets.get(value);
         Kind kind = neededKinds.get(value);
@@ -338,7 +344,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         if (!appendSortKey(expression, expression)) {
             for (CaseSimpleExpression.WhenFragment when : expression.getWhenFragments()) {
                 markNumber(when.getCheckValue(), expression.getFixture());
-                matchStrings(List.of(expression.getFixture(), when.getCheckValue()));
+                matchStrings(List.of(expression.getFixture(), when.getCheckValue()), this::isText);
             }
             expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
             yields(expression, expression.getOtherwise());
@@ -440,14 +446,14 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     @Override
     public void visitInSubQueryPredicate(InSubQueryPredicate predicate) {
         markNumber(predicate.getTestExpression());
-        matchStrings(List.of(predicate.getTestExpression(), predicate.getSubQuery()));
+        matchStrings(List.of(predicate.getTestExpression(), predicate.getSubQuery()), this::isText);
         super.visitInSubQueryPredicate(predicate);
     }
 
     /** Emulates {@code ALL} and {@code ANY}. The superclass swaps their operands. */
     private String quantified(Expression left, ComparisonOperator operator, SelectStatement query, boolean all) {
         markNumber(left);
-        matchStrings(List.of(left, query));
+        matchStrings(List.of(left, query), this::isText);
         String value = operand(left);
         String rows = operand(query).replaceAll("[()]", ""); // a subquery brings its own parentheses
         if (operator == (all ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL)) {
@@ -516,7 +522,8 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     /** Makes the current time match the strings, and the fields of stored text, that a condition compares with it. */
     private void prepareSides(List<Expression> sides) {
-        matchStrings(sides);
+        // DateComparison converts the sides of a date function, but does not look into tuples.
+        matchStrings(sides, SqlTupleContainer.getSqlTuple(sides.get(0)) == null ? this::isString : this::isText);
         List<SqlAstNode> terms =
                 sides.stream().flatMap(DateExpressions::termsOf).toList();
         if (terms.stream().anyMatch(DateExpressions::derivesFromNow)
@@ -528,7 +535,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     }
 
     /** Marks the values that a condition compares with a string, position by position in tuples and subqueries. */
-    private void matchStrings(List<Expression> sides) {
+    private void matchStrings(List<Expression> sides, Predicate<SqlAstNode> isString) {
         List<List<Expression>> rows =
                 sides.stream().flatMap(side -> rowsOf(side).stream()).toList();
         int width = rows.stream().mapToInt(List::size).min().orElse(0);
@@ -536,8 +543,12 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             int position = i;
             List<Expression> values =
                     rows.stream().map(row -> row.get(position)).toList();
-            if (values.stream().anyMatch(this::isString)) {
+            if (values.stream().anyMatch(isString)) {
                 strings.addAll(values);
+                if (dates.readsUtcDay(values) != null
+                        && values.stream().flatMap(DateExpressions::termsOf).anyMatch(mixed::includes)) {
+                    values.stream().filter(DateExpressions::derivesFromNow).forEach(besideNow::add);
+                }
             }
         }
     }
