@@ -503,9 +503,9 @@ public final class MemberNode implements AutoCloseable {
 
     private void closeParts() {
         directory.closing();
-        // Drain first, because open transactions need the proposer. A follower drains too, as it may still be elected.
+        // Drain first, because open transactions need the proposer.
         if (replication().members().stream().filter(each -> !each.learner()).count() > 1) {
-            sql.drain().awaitBeforeClose();
+            sql.drain().awaitBeforeClose(replication()::isLeader);
         }
         logParts.proposer().rejectNewCommands(ExceptionMapper.stopped());
         logParts.proposer().awaitIdle(DRAIN_MAX);

@@ -4,6 +4,7 @@ import io.quorlite.internal.support.Loggers;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
@@ -57,10 +58,7 @@ public final class WriteDrain {
 
     /** Starts or continues to drain, and returns whether the transfer may proceed. */
     public synchronized boolean advance() {
-        if (!draining) {
-            draining = true;
-            sinceNanos = nanoClock.getAsLong();
-        }
+        start();
         if (!drained && open.get() == 0) {
             drained = true;
             drained = open.get() == 0; // a nested transaction may have entered before it saw the flag
@@ -74,18 +72,29 @@ public final class WriteDrain {
         return drained;
     }
 
+    private synchronized void start() {
+        if (!draining) {
+            draining = true;
+            sinceNanos = nanoClock.getAsLong();
+        }
+    }
+
     /** Admits new transactions again, unless the member is closing. */
     public synchronized void end() {
         draining &= closing;
         drained &= closing;
     }
 
-    /** Drains permanently, and blocks until the transfer may proceed. */
-    public void awaitBeforeClose() {
+    /**
+     * Drains permanently, even on a follower, which may still be elected. Blocks while this member leads, until the
+     * transfer may proceed.
+     */
+    public void awaitBeforeClose(BooleanSupplier leading) {
         synchronized (this) {
             closing = true;
+            start();
         }
-        for (long waited = 0; !advance() && waited < limitNanos; waited += POLL_NANOS) {
+        for (long waited = 0; leading.getAsBoolean() && !advance() && waited < limitNanos; waited += POLL_NANOS) {
             LockSupport.parkNanos(POLL_NANOS);
         }
     }

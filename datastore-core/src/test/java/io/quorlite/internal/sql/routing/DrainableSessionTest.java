@@ -123,6 +123,17 @@ class DrainableSessionTest {
     }
 
     @Test
+    void closingFollowerDoesNotWaitAndAdmitsNothingIfElected() {
+        WriteDrain closing = new WriteDrain(Long.MAX_VALUE, () -> now++);
+        closing.enter();
+
+        closing.awaitBeforeClose(() -> false);
+
+        assertThat(now).as("clock readings").isEqualTo(1);
+        assertThat(closing.rejects(false)).isTrue();
+    }
+
+    @Test
     void drainTimesOutAndAdmitsWritesAfterFailedTransfer() throws Exception {
         try (Session idle = open(0);
                 Session writer = open(0)) {
