@@ -97,5 +97,8 @@ public final class WriteDrain {
         for (long waited = 0; leading.getAsBoolean() && !advance() && waited < limitNanos; waited += POLL_NANOS) {
             LockSupport.parkNanos(POLL_NANOS);
         }
+        synchronized (this) {
+            drained = true;
+        }
     }
 }

@@ -131,6 +131,7 @@ class DrainableSessionTest {
 
         assertThat(now).as("clock readings").isEqualTo(1);
         assertThat(closing.rejects(false)).isTrue();
+        assertThat(closing.rejects(true)).isTrue();
     }
 
     @Test
