@@ -130,6 +130,17 @@ class HibernateUpgradeTest {
     select id from Task where function('date', created) in (select current_date)
     select id from Task where (function('date', created), id) = (current_date, 2020)
     select case function('date', created) when current_date then 1 else 0 end from Task
+    select id from Task where current_date = (select function('date', created) from Task where id = 2020)
+    select id from Task where function('date', created) = (select current_date) and current_date in (function('date', seen))
+    select id from Task where (function('date', created), id) in ((current_date, 2020), ('2020-01-31', 2090))
+    select id from Task where current_date = (select max(function('date', created)) from Task)
+    select id from Task group by id having max(function('date', created)) = current_date
+    select id from Task group by id having function('date', max(created)) = current_date
+    select id from Task where coalesce(function('date', created), '2020-01-31') = current_date
+    select id from Task where coalesce(function('date', created), current_date) = current_date
+    select id from Task where coalesce(function('date', nullif(created, created)), current_date) >= function('date', 'now', '-2 days')
+    select id from Task where nullif(function('date', created), current_date) is null
+    select id from Task where case when id > 0 then function('date', created) end = current_date
     select id from Task where cast(created as String) like concat(current_date, '%')
     select id from Task where day(seen) = day(current_date) and hour(seen) = hour(current_timestamp)
     select id from Task where day(current_date) - day(created) = 0 and hour(created) in (hour(current_timestamp), 24)

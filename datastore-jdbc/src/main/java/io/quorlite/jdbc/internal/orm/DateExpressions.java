@@ -4,6 +4,7 @@ import io.quorlite.jdbc.internal.value.DateStorage;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Objects;
 import java.util.TimeZone;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -174,7 +175,7 @@ record DateExpressions(
     }
 
     /**
-     * Returns the condition that one of SQLite's own date functions reads UTC text in a comparison with the current
+     * Returns the condition that one of SQLite's own date functions reads UTC's day in a comparison with the current
      * date, or null if no row can meet that condition.
      */
     @Nullable String readsUtcDay(List<Expression> sides) {
@@ -190,10 +191,22 @@ record DateExpressions(
                 .filter(source ->
                         (isTimestamp(Kind.of(source)) || Kind.of(source) == Kind.DATE) && !derivesFromNow(source))
                 .findFirst()
-                .map(source -> Kind.of(source) == Kind.DATE
-                        ? isGeneratedDate(operands.apply(source))
-                        : isForeignText(operands.apply(source)))
+                .map(this::isReadInUtc)
                 .orElse(null);
+    }
+
+    /** Returns the condition that SQLite's own date functions get a stored date or timestamp in UTC. */
+    private String isReadInUtc(SqlAstNode source) {
+        if (Kind.of(source) == Kind.DATE) {
+            return isGeneratedDate(operands.apply(source));
+        }
+        return Kind.of(source) == Kind.INSTANT || (storage.isNumeric() && !storesMillis())
+                ? "true"
+                : isForeignText(operands.apply(source));
+    }
+
+    private boolean storesMillis() {
+        return storage.dateClass() == DateStorage.DateClass.INTEGER && !storage.seconds();
     }
 
     /** Returns the condition that a date is stored as a whole timestamp in UTC. A script writes midnight instead. */
@@ -222,6 +235,24 @@ record DateExpressions(
             boolean isUntyped = Kind.of(side) == null && side instanceof SqmParameterInterpretation;
             return text(side, isUntyped ? untyped : Kind.of(side), inUtc);
         });
+    }
+
+    /**
+     * Translates one of SQLite's own date functions for a {@linkplain NestedCalls nested comparison} with the current
+     * time. The current time cannot follow each row's form there, so the call adapts instead.
+     *
+     * @param isUtcToday whether {@code now} counts from UTC's today, so that a local day must move by the same amount
+     */
+    String nativeCallBeside(Expression call, Expression now, boolean isUtcToday) {
+        String sql = nativeCall((FunctionExpression) call, mentionsNow(call) || mentionsNow(now));
+        if (!isUtcToday) {
+            return sql;
+        }
+        return "%s,iif(%s,0,unixepoch()/86400-%s/86400000)||' days')"
+                .formatted(
+                        sql.substring(0, sql.length() - 1),
+                        Objects.requireNonNullElse(readsUtcDay(List.of(call, now)), "false"),
+                        DateSql.now(zone(Kind.DATE)));
     }
 
     /** Returns whether an expression or a native call has the current timestamp, which is in UTC for SQLite. */
@@ -263,9 +294,7 @@ record DateExpressions(
     /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
     private String nativeCall(FunctionExpression call, boolean besideNow) {
         boolean inUtc = besideNow || call.getFunctionName().matches("julianday|unixepoch");
-        boolean converts = storage.isNumeric()
-                ? storage.dateClass() == DateStorage.DateClass.INTEGER && !storage.seconds()
-                : inUtc;
+        boolean converts = storage.isNumeric() ? storesMillis() : inUtc;
         return call.getArguments().stream()
                 .map(argument -> converts || derivesFromNow(argument)
                         ? text(argument, Kind.of(argument), inUtc)

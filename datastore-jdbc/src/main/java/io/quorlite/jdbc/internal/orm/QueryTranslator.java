@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.community.dialect.SQLiteSqlAstTranslator;
@@ -20,7 +19,6 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.query.sqm.ComparisonOperator;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
-import org.hibernate.sql.ast.spi.SqlSelection;
 import org.hibernate.sql.ast.tree.MutationStatement;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.Statement;
@@ -43,10 +41,10 @@ import org.hibernate.sql.ast.tree.expression.SqlTupleContainer;
 import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
 import org.hibernate.sql.ast.tree.insert.Values;
 import org.hibernate.sql.ast.tree.predicate.BetweenPredicate;
+import org.hibernate.sql.ast.tree.predicate.ComparisonPredicate;
 import org.hibernate.sql.ast.tree.predicate.InListPredicate;
 import org.hibernate.sql.ast.tree.predicate.InSubQueryPredicate;
 import org.hibernate.sql.ast.tree.predicate.LikePredicate;
-import org.hibernate.sql.ast.tree.select.QueryPart;
 import org.hibernate.sql.ast.tree.select.QuerySpec;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.ast.tree.select.SortSpecification;
@@ -87,6 +85,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private final DateColumns columns;
     private final DateExpressions dates;
     private final MixedDates mixed;
+    private final NestedCalls calls;
 
     QueryTranslator(SessionFactoryImplementor factory, Statement statement, DateStorage storage, DateColumns columns) {
         super(factory, statement);
@@ -101,6 +100,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 this::operand,
                 false,
                 mixed::hasMixedTable);
+        calls = new NestedCalls(dates, mixed);
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
@@ -161,11 +161,6 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         return strings.contains(node) || SqlTypes.isCharacterType(DateExpressions.typeOf(node));
     }
 
-    /** Returns whether an expression is a string, or the result of one of SQLite's own date functions. */
-    private boolean isText(SqlAstNode node) {
-        return isString(node) || DateExpressions.isNativeText(node);
-    }
-
     /** Makes Hibernate translate its cached queries again, because a column gets values in a second form. */
     private void discardPlansIf(boolean outdated) {
         if (outdated) {
@@ -175,12 +170,16 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     /** Returns a value that must be stored or used as text, or null if the value takes the driver's form. */
     private @Nullable String asText(SelfRenderingExpression value) {
+        String compared = calls.translate(value);
+        if (compared != null) {
+            return compared;
+        }
         Kind own = Kind.of(value);
         if (own != null
                 && strings.contains(value)
                 && DateExpressions.derivesFromNow(value)
                 && dates.storage().dateClass() != DateStorage.DateClass.ISO) {
-            return besideNow.contains(value) ? dates.withUtcText().text(value, own, true) : dates.asUtcText(own, value);
+            return dates.asUtcText(own, value);
         }
         String column = targets.get(value);
         Kind kind = neededKinds.get(value);
@@ -276,7 +275,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     @Override
     public void visitSelectStatement(SelectStatement query) {
         if (strings.contains(query)) {
-            rowsOf(query).forEach(strings::addAll);
+            Operands.rowsOf(query).forEach(strings::addAll);
         }
         if (!appendSortKey(query, query)) {
             super.visitSelectStatement(query);
@@ -305,6 +304,16 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             List<? extends SqlAstNode> arguments = call.getArguments();
             if (MixedDates.CHOICES.contains(call.getFunctionName())) {
                 arguments.forEach(argument -> yields(expression, argument));
+                if (call.getFunctionName().equals("nullif")
+                        && arguments.get(0) instanceof Expression value
+                        && arguments.get(1) instanceof Expression other
+                        && (DateExpressions.isNativeText(value) || DateExpressions.isNativeText(other))
+                        && !NestedCalls.isNested(List.of(value, other))) {
+                    appendSql("iif(");
+                    renderComparison(value, ComparisonOperator.EQUAL, other);
+                    append(",null," + operand(value) + ")");
+                    return;
+                }
                 if (kind != null
                         && call instanceof AggregateFunctionExpression aggregate
                         && aggregate.getFilter() == null
@@ -341,15 +350,29 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     protected void visitAnsiCaseSimpleExpression(CaseSimpleExpression expression, Consumer<Expression> results) {
-        if (!appendSortKey(expression, expression)) {
-            for (CaseSimpleExpression.WhenFragment when : expression.getWhenFragments()) {
-                markNumber(when.getCheckValue(), expression.getFixture());
-                matchStrings(List.of(expression.getFixture(), when.getCheckValue()), this::isText);
-            }
-            expression.getWhenFragments().forEach(when -> yields(expression, when.getResult()));
-            yields(expression, expression.getOtherwise());
-            super.visitAnsiCaseSimpleExpression(expression, results);
+        if (appendSortKey(expression, expression)) {
+            return;
         }
+        Expression fixture = expression.getFixture();
+        List<CaseSimpleExpression.WhenFragment> branches = expression.getWhenFragments();
+        branches.forEach(when -> yields(expression, when.getResult()));
+        yields(expression, expression.getOtherwise());
+        if (NestedCalls.yieldsCall(fixture)
+                || branches.stream().anyMatch(when -> NestedCalls.yieldsCall(when.getCheckValue()))) {
+            // Each branch may need the fixture in another form.
+            CaseSearchedExpression searched = new CaseSearchedExpression(expression.getExpressionType());
+            branches.forEach(when -> searched.when(
+                    new ComparisonPredicate(fixture, ComparisonOperator.EQUAL, when.getCheckValue()),
+                    when.getResult()));
+            searched.otherwise(expression.getOtherwise());
+            super.visitAnsiCaseSearchedExpression(searched, results);
+            return;
+        }
+        for (CaseSimpleExpression.WhenFragment when : branches) {
+            markNumber(when.getCheckValue(), fixture);
+            matchStrings(List.of(fixture, when.getCheckValue()));
+        }
+        super.visitAnsiCaseSimpleExpression(expression, results);
     }
 
     @Override
@@ -362,31 +385,13 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     protected void visitInsertStatementOnly(InsertSelectStatement insert) {
         List<List<Expression>> rows = insert.getSourceSelectStatement() == null
                 ? insert.getValuesList().stream().map(Values::getExpressions).toList()
-                : selectionsOf(insert.getSourceSelectStatement());
+                : Operands.selectionsOf(insert.getSourceSelectStatement());
         for (List<Expression> row : rows) {
             for (int i = 0; i < Math.min(row.size(), insert.getTargetColumns().size()); i++) {
                 assign(insert.getTargetColumns().get(i), row.get(i));
             }
         }
         super.visitInsertStatementOnly(insert);
-    }
-
-    /** Returns the selected expressions of a query, or of each query of a union. */
-    private static List<List<Expression>> selectionsOf(QueryPart part) {
-        List<List<Expression>> rows = new ArrayList<>();
-        part.visitQuerySpecs(query -> rows.add(query.getSelectClause().getSqlSelections().stream()
-                .map(SqlSelection::getExpression)
-                .toList()));
-        return rows;
-    }
-
-    /** Returns the selections of a subquery, the items of a tuple, or else the expression itself. */
-    private static List<List<Expression>> rowsOf(Expression side) {
-        if (side instanceof SelectStatement query) {
-            return selectionsOf(query.getQueryPart());
-        }
-        SqlTuple tuple = SqlTupleContainer.getSqlTuple(side);
-        return List.of(tuple == null ? List.of(side) : List.copyOf(tuple.getExpressions()));
     }
 
     /** Translates the value of a {@code CurrentTimestamp} attribute. */
@@ -445,15 +450,19 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitInSubQueryPredicate(InSubQueryPredicate predicate) {
-        markNumber(predicate.getTestExpression());
-        matchStrings(List.of(predicate.getTestExpression(), predicate.getSubQuery()), this::isText);
+        prepareSubquery(predicate.getTestExpression(), predicate.getSubQuery());
         super.visitInSubQueryPredicate(predicate);
+    }
+
+    private void prepareSubquery(Expression value, SelectStatement query) {
+        markNumber(value);
+        matchStrings(List.of(value, query));
+        calls.match(List.of(value, query));
     }
 
     /** Emulates {@code ALL} and {@code ANY}. The superclass swaps their operands. */
     private String quantified(Expression left, ComparisonOperator operator, SelectStatement query, boolean all) {
-        markNumber(left);
-        matchStrings(List.of(left, query), this::isText);
+        prepareSubquery(left, query);
         String value = operand(left);
         String rows = operand(query).replaceAll("[()]", ""); // a subquery brings its own parentheses
         if (operator == (all ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL)) {
@@ -482,12 +491,14 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     public void visitInListPredicate(InListPredicate list) {
         List<Expression> sides = Stream.concat(Stream.of(list.getTestExpression()), list.getListExpressions().stream())
                 .toList();
-        if (DateExpressions.isNativeText(sides.get(0)) && sides.stream().anyMatch(DateExpressions::derivesFromNow)) {
+        if (sides.stream().anyMatch(NestedCalls::yieldsCall) && sides.stream().anyMatch(NestedCalls::yieldsNow)) {
             String items = String.join(",", Collections.nCopies(sides.size() - 1, "%s"));
-            compareDates(sides, (list.isNegated() ? "%s not in (" : "%s in (") + items + ")");
-            return;
+            if (compareDates(sides, (list.isNegated() ? "%s not in (" : "%s in (") + items + ")")) {
+                return;
+            }
         }
         prepareSides(sides);
+        calls.match(sides);
         if (DateExpressions.partsOf(list.getTestExpression()).anyMatch(mixed::includes)
                 && list.getListExpressions().stream().anyMatch(DateExpressions::derivesFromNow)) {
             DateExpressions utc = dates.withUtcText();
@@ -522,8 +533,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     /** Makes the current time match the strings, and the fields of stored text, that a condition compares with it. */
     private void prepareSides(List<Expression> sides) {
-        // DateComparison converts the sides of a date function, but does not look into tuples.
-        matchStrings(sides, SqlTupleContainer.getSqlTuple(sides.get(0)) == null ? this::isString : this::isText);
+        matchStrings(sides);
         List<SqlAstNode> terms =
                 sides.stream().flatMap(DateExpressions::termsOf).toList();
         if (terms.stream().anyMatch(DateExpressions::derivesFromNow)
@@ -535,20 +545,10 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     }
 
     /** Marks the values that a condition compares with a string, position by position in tuples and subqueries. */
-    private void matchStrings(List<Expression> sides, Predicate<SqlAstNode> isString) {
-        List<List<Expression>> rows =
-                sides.stream().flatMap(side -> rowsOf(side).stream()).toList();
-        int width = rows.stream().mapToInt(List::size).min().orElse(0);
-        for (int i = 0; i < width; i++) {
-            int position = i;
-            List<Expression> values =
-                    rows.stream().map(row -> row.get(position)).toList();
-            if (values.stream().anyMatch(isString)) {
+    private void matchStrings(List<Expression> sides) {
+        for (List<Expression> values : Operands.positionsOf(sides)) {
+            if (values.stream().anyMatch(this::isString)) {
                 strings.addAll(values);
-                if (dates.readsUtcDay(values) != null
-                        && values.stream().flatMap(DateExpressions::termsOf).anyMatch(mixed::includes)) {
-                    values.stream().filter(DateExpressions::derivesFromNow).forEach(besideNow::add);
-                }
             }
         }
     }
@@ -557,7 +557,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private boolean compareDates(List<Expression> sides, String format) {
         sides.stream().filter(SqmParameterInterpretation.class::isInstance).forEach(this::markNumber);
         prepareSides(sides);
-        String sql = new DateComparison(dates, mixed, sides, format).translate();
+        String sql = NestedCalls.isNested(sides) && calls.match(sides)
+                ? calls.compare(sides, format)
+                : new DateComparison(dates, mixed, sides, format).translate();
         if (sql != null) {
             append(sql);
         }
