@@ -12,17 +12,21 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
+import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that a comparison of one of SQLite's date functions with the current time selects the same rows in a tuple, a
@@ -117,6 +121,9 @@ class HibernateComparisonFormsTest {
     private static List<String> differences(Session session, String left, String right) {
         List<String> differences = new ArrayList<>();
         for (String form : FORMS.lines().toList()) {
+            if (right.contains("mixed") && form.matches(".*(then B else A|coalesce\\(A, B).*")) {
+                continue; // the manual excludes a column with both forms beside the current date and another value
+            }
             for (String operator : form.contains("OP") ? List.of("=", "<") : List.of("=")) {
                 String condition = form.replace("OP", operator)
                         .replace("A'", left.replace("r.", "s."))
@@ -133,15 +140,13 @@ class HibernateComparisonFormsTest {
     }
 
     /** At any time, the date differs from UTC's in one of the two extreme zones. */
+    static Stream<Arguments> settings() {
+        return Stream.of("Etc/GMT+12", "Etc/GMT-12")
+                .flatMap(zone -> Stream.of("integer", "text", "real", "iso").map(form -> Arguments.of(zone, form)));
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "Etc/GMT+12, integer",
-        "Etc/GMT-12, integer",
-        "Etc/GMT+12, text",
-        "Etc/GMT-12, text",
-        "Etc/GMT-12, real",
-        "Etc/GMT+12, iso"
-    })
+    @MethodSource("settings")
     void selectsTheSameRowsInEveryForm(String zone, String dateClass) {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
         try (SessionFactory factory = factory(dateClass)) {
@@ -179,6 +184,67 @@ class HibernateComparisonFormsTest {
         assertThat(differences).isEmpty();
     }
 
+    /** Returns the choices between two values that do not compare with a third as the chosen value does. */
+    private static List<String> differences(Session session, String first, String second, String other) {
+        List<String> differences = new ArrayList<>();
+        for (String operator : List.of("=", "<")) {
+            String expected = "(r.id < 8 and %1$s %3$s %4$s or r.id >= 8 and %2$s %3$s %4$s)";
+            String choice = "case when r.id < 8 then %1$s else %2$s end %3$s %4$s";
+            for (Object[] values : List.of(
+                    new Object[] {first, second, operator, other}, new Object[] {second, first, operator, other})) {
+                List<Integer> rows = differingRows(session, expected.formatted(values), choice.formatted(values));
+                if (!rows.isEmpty()) {
+                    differences.add(choice.formatted(values) + " -> " + rows);
+                }
+            }
+        }
+        return differences;
+    }
+
+    @ParameterizedTest
+    @MethodSource("settings")
+    void comparesTheChosenValueAsOnItsOwn(String zone, String dateClass) {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        try (SessionFactory factory = factory(dateClass)) {
+            factory.inTransaction(HibernateComparisonFormsTest::fill);
+        }
+        String yesterday = "function('date', 'now', '-1 day')";
+        String today = "function('date', '%s')".formatted(LocalDate.now(ZoneId.of(zone)));
+        String localTime =
+                LocalDateTime.now(ZoneId.of(zone)).format(DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss"));
+        List<String> differences = new ArrayList<>();
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            for (String column : List.of("bound", "generated", "mixed", "seen", "due")) {
+                String call = "function('date', r.%s)".formatted(column);
+                for (String second : List.of("null", "r.due", "current_date", yesterday, today)) {
+                    differences.addAll(differences(session, call, second, "current_date"));
+                }
+                for (String other : List.of(yesterday, today)) {
+                    differences.addAll(differences(session, call, "current_date", other));
+                }
+                // The manual excludes a column with both forms beside the current date and another value.
+                if (!column.equals("mixed")) {
+                    differences.addAll(differences(session, "current_date", today, call));
+                    for (String start : List.of(yesterday, today)) {
+                        String range = "%s between %s and ".formatted(call, start);
+                        assertThat(differingRows(session, range + "current_date", range + "(select current_date)"))
+                                .as(range)
+                                .isEmpty();
+                    }
+                }
+                differences.addAll(differences(
+                        session,
+                        "function('datetime', r.%s)".formatted(column),
+                        "current_timestamp",
+                        "function('datetime', '%s')".formatted(localTime)));
+            }
+        }
+
+        assertThat(differences).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "Etc/GMT+12, integer",
@@ -200,14 +266,15 @@ class HibernateComparisonFormsTest {
                     reading.bound = LocalDateTime.ofInstant(reading.seen, ZoneId.systemDefault());
                     session.persist(reading);
                 }
-                for (String column : List.of("bound", "seen")) {
-                    assertThat(session.createQuery(
-                                            "select id from Reading where function('date', %s) = current_date"
-                                                    .formatted(column),
-                                            Integer.class)
-                                    .getResultList())
-                            .as(column)
-                            .isNotEmpty();
+                for (String source : List.of("bound", "seen", "'now'", "current_timestamp")) {
+                    for (String condition :
+                            List.of("= current_date", "between function('date', 'now') and current_date")) {
+                        String query =
+                                "select id from Reading where function('date', %s) %s".formatted(source, condition);
+                        assertThat(session.createQuery(query, Integer.class).getResultList())
+                                .as(query)
+                                .isNotEmpty();
+                    }
                 }
             });
         }

@@ -139,6 +139,13 @@ class HibernateUpgradeTest {
     select id from Task where coalesce(function('date', created), '2020-01-31') = current_date
     select id from Task where coalesce(function('date', created), current_date) = current_date
     select id from Task where coalesce(function('date', nullif(created, created)), current_date) >= function('date', 'now', '-2 days')
+    select id from Task where coalesce(function('date', created), current_date) = function('date', 'now')
+    select id from Task where coalesce(function('date', nullif(created, created)), current_date) = function('date', 'now')
+    select id from Task where function('date', created) between function('date', 'now') and (select current_date)
+    select id from Task where case when id > 0 then function('date', created) else null end = current_date
+    select id from Task where coalesce(function('date', created), today) = current_date
+    select id from Task where (function('date', created), id) in ((current_date, 2020), ({d '2020-01-31'}, 2090))
+    select id from Task where coalesce(function('date', created), current_date) = coalesce(current_date, function('date', seen))
     select id from Task where nullif(function('date', created), current_date) is null
     select id from Task where case when id > 0 then function('date', created) end = current_date
     select id from Task where cast(created as String) like concat(current_date, '%')

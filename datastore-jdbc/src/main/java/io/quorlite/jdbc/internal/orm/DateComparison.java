@@ -51,7 +51,7 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
             return with(side -> dates.comparing(sides).as(Kind.INSTANT, side));
         }
         String local = format.formatted(dates.besideNativeText(sides).toArray());
-        String isUtc = dates.readsUtcDay(sides);
+        String isUtc = dates.readsUtcDay(sides, sides.stream().anyMatch(DateExpressions::mentionsNow));
         return isUtc == null
                 ? local
                 : "iif(%s,%s,%s)"

@@ -4,7 +4,6 @@ import io.quorlite.jdbc.internal.value.DateStorage;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Objects;
 import java.util.TimeZone;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -42,6 +41,9 @@ record DateExpressions(
         Function<SqlAstNode, String> operands,
         boolean utcText,
         BooleanSupplier readsMixedTable) {
+    /** The SQL condition that every row meets. */
+    static final String ALWAYS = "true";
+
     private static final Pattern NOW =
             Pattern.compile("(current_|local_?|offset_)(date|time|timestamp|datetime)|(current_)?instant");
 
@@ -177,31 +179,35 @@ record DateExpressions(
     /**
      * Returns the condition that one of SQLite's own date functions reads UTC's day in a comparison with the current
      * date, or null if no row can meet that condition.
+     *
+     * @param inUtc whether the functions get their timestamps converted to UTC
      */
-    @Nullable String readsUtcDay(List<Expression> sides) {
+    @Nullable String readsUtcDay(List<Expression> sides, boolean inUtc) {
         if (!recognizesUtcText(storage)
                 || sides.stream()
                         .flatMap(DateExpressions::termsOf)
                         .noneMatch(term -> derivesFromNow(term) && Kind.of(term) == Kind.DATE)) {
             return null;
         }
+        boolean readsOnlyNow = sides.stream().anyMatch(side -> isNativeText(side) && mentionsNow(side))
+                && sides.stream().allMatch(side -> mentionsNow(side) || derivesFromNow(side));
         return sides.stream()
                 .filter(side -> isNativeText(side) && !isLocalized(side))
                 .flatMap(side -> ((FunctionExpression) side).getArguments().stream())
                 .filter(source ->
                         (isTimestamp(Kind.of(source)) || Kind.of(source) == Kind.DATE) && !derivesFromNow(source))
                 .findFirst()
-                .map(this::isReadInUtc)
-                .orElse(null);
+                .map(source -> isReadInUtc(source, inUtc))
+                .orElse(readsOnlyNow ? ALWAYS : null);
     }
 
     /** Returns the condition that SQLite's own date functions get a stored date or timestamp in UTC. */
-    private String isReadInUtc(SqlAstNode source) {
+    private String isReadInUtc(SqlAstNode source, boolean inUtc) {
         if (Kind.of(source) == Kind.DATE) {
             return isGeneratedDate(operands.apply(source));
         }
-        return Kind.of(source) == Kind.INSTANT || (storage.isNumeric() && !storesMillis())
-                ? "true"
+        return inUtc || Kind.of(source) == Kind.INSTANT || (storage.isNumeric() && !storesMillis())
+                ? ALWAYS
                 : isForeignText(operands.apply(source));
     }
 
@@ -241,22 +247,21 @@ record DateExpressions(
      * Translates one of SQLite's own date functions for a {@linkplain NestedCalls nested comparison} with the current
      * time. The current time cannot follow each row's form there, so the call adapts instead.
      *
-     * @param isUtcToday whether {@code now} counts from UTC's today, so that a local day must move by the same amount
+     * @param inUtc whether the call gets its timestamps converted to UTC
+     * @param today the local date with which the call is compared, so that UTC's today must move to the local today;
+     *     null if the call's result must not move
      */
-    String nativeCallBeside(Expression call, Expression now, boolean isUtcToday) {
-        String sql = nativeCall((FunctionExpression) call, mentionsNow(call) || mentionsNow(now));
-        if (!isUtcToday) {
-            return sql;
-        }
-        return "%s,iif(%s,0,unixepoch()/86400-%s/86400000)||' days')"
-                .formatted(
-                        sql.substring(0, sql.length() - 1),
-                        Objects.requireNonNullElse(readsUtcDay(List.of(call, now)), "false"),
-                        DateSql.now(zone(Kind.DATE)));
+    String nativeCallBeside(Expression call, boolean inUtc, @Nullable Expression today) {
+        String sql = nativeCall((FunctionExpression) call, inUtc || mentionsNow(call));
+        String isUtc = today == null ? null : readsUtcDay(List.of(call, today), inUtc);
+        return isUtc == null
+                ? sql
+                : "%s,iif(%s,%s/86400000-unixepoch()/86400,0)||' days')"
+                        .formatted(sql.substring(0, sql.length() - 1), isUtc, DateSql.now(zone(Kind.DATE)));
     }
 
     /** Returns whether an expression or a native call has the current timestamp, which is in UTC for SQLite. */
-    private static boolean mentionsNow(SqlAstNode node) {
+    static boolean mentionsNow(SqlAstNode node) {
         if (isNativeText(node)) {
             return ((FunctionExpression) node).getArguments().stream().anyMatch(DateExpressions::mentionsNow)
                     && !isLocalized(node);

@@ -1,14 +1,14 @@
 package io.quorlite.jdbc.internal.orm;
 
 import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Supplier;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.Expression;
+import org.hibernate.sql.ast.tree.expression.Literal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,11 +20,8 @@ final class NestedCalls {
     private final DateExpressions dates;
     private final MixedDates mixed;
 
-    /** The current time with which each call is compared. A current time maps to itself. */
-    private final Map<SqlAstNode, Expression> comparedTimes = new IdentityHashMap<>();
-
-    /** The current dates that count from UTC's today, because a call may read UTC text. */
-    private final Set<SqlAstNode> utcDates = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The SQL of each marked call and current time. */
+    private final Map<SqlAstNode, Supplier<String>> marked = new IdentityHashMap<>();
 
     NestedCalls(DateExpressions dates, MixedDates mixed) {
         this.dates = dates;
@@ -47,33 +44,74 @@ final class NestedCalls {
                 .anyMatch(value -> yieldsCall(value) || yieldsNow(value));
     }
 
-    /** Marks the calls and the current times that a condition compares, and returns whether there are any. */
-    boolean match(List<Expression> sides) {
-        boolean matched = false;
+    /** Marks the calls and the current times that meet in a condition, and returns whether there are any. */
+    boolean markComparisons(List<Expression> sides) {
+        boolean found = false;
+        int leftRows = Operands.rowsOf(sides.get(0)).size();
         for (List<Expression> position : Operands.positionsOf(sides)) {
-            List<Expression> values =
-                    position.stream().flatMap(Operands::resultsOf).toList();
-            List<Expression> calls =
-                    values.stream().filter(DateExpressions::isNativeText).toList();
-            List<Expression> times =
-                    values.stream().filter(DateExpressions::derivesFromNow).toList();
-            if (calls.isEmpty() || times.isEmpty() || !DateExpressions.recognizesUtcText(dates.storage())) {
-                continue;
-            }
-            matched = true;
-            calls.forEach(call -> comparedTimes.put(call, times.get(0)));
-            times.forEach(time -> comparedTimes.put(time, time));
-            // Beside UTC's today, a local day moves too, and then matches no other value. Known UTC text does not move.
-            if (dates.readsUtcDay(values) != null
-                    && (calls.size() + times.size() == values.size()
-                            || (values.stream().noneMatch(NestedCalls::hasDriversForm)
-                                    && calls.stream()
-                                            .flatMap(DateExpressions::termsOf)
-                                            .anyMatch(mixed::includes)))) {
-                utcDates.addAll(times);
+            if (position.stream().anyMatch(NestedCalls::yieldsCall)
+                    && position.stream().anyMatch(NestedCalls::yieldsNow)
+                    && DateExpressions.recognizesUtcText(dates.storage())) {
+                List<Expression> left = valuesOf(position.subList(0, leftRows));
+                List<Expression> right = valuesOf(position.subList(leftRows, position.size()));
+                mark(left, right);
+                mark(right, left);
+                found = true;
             }
         }
-        return matched;
+        return found;
+    }
+
+    private static List<Expression> valuesOf(List<Expression> side) {
+        return side.stream()
+                .flatMap(Operands::resultsOf)
+                .filter(value -> !(value instanceof Literal literal && literal.getLiteralValue() == null))
+                .toList();
+    }
+
+    /**
+     * Marks one side's values. A call that reads UTC's day must meet UTC's today, so the call moves by the difference
+     * from the local today, row by row. If the call must also match a local value, the current date moves instead.
+     */
+    private void mark(List<Expression> own, List<Expression> opposite) {
+        boolean inUtc = convertsToUtc(own, opposite);
+        Expression today = isOnlyNow(opposite) && !opposite.isEmpty() ? opposite.get(0) : null;
+        for (Expression value : own) {
+            if (DateExpressions.isNativeText(value)) {
+                marked.put(value, () -> dates.nativeCallBeside(value, inUtc, today));
+            } else if (DateExpressions.derivesFromNow(value)) {
+                // Current dates on both sides move together or not at all.
+                boolean moves = !isOnlyNow(own)
+                        && !isOnlyNow(opposite)
+                        && isUtcDay(opposite, own, value)
+                        && (opposite.stream().noneMatch(DateExpressions::derivesFromNow)
+                                || isUtcDay(own, opposite, value));
+                marked.put(value, () -> (moves ? dates.withUtcText() : dates).text(value, Kind.of(value), true));
+            }
+        }
+    }
+
+    private static boolean isOnlyNow(List<Expression> side) {
+        return side.stream().allMatch(DateExpressions::derivesFromNow);
+    }
+
+    /** Returns whether one side's calls get their timestamps in UTC, because the opposite side is in UTC. */
+    private static boolean convertsToUtc(List<Expression> own, List<Expression> opposite) {
+        return opposite.stream().anyMatch(DateExpressions::mentionsNow)
+                || (own.stream().filter(DateExpressions::derivesFromNow).anyMatch(DateExpressions::mentionsNow)
+                        && opposite.stream().anyMatch(NestedCalls::hasDriversForm));
+    }
+
+    /** Returns whether each of one side's values is the current time, or a call that is known to read UTC's day. */
+    private boolean isUtcDay(List<Expression> own, List<Expression> opposite, Expression today) {
+        return own.stream()
+                .filter(value -> !DateExpressions.derivesFromNow(value))
+                .allMatch(value -> {
+                    String condition = dates.readsUtcDay(List.of(value, today), convertsToUtc(own, opposite));
+                    return DateExpressions.ALWAYS.equals(condition)
+                            || (condition != null
+                                    && DateExpressions.termsOf(value).anyMatch(mixed::includes));
+                });
     }
 
     private static boolean hasDriversForm(Expression value) {
@@ -82,7 +120,8 @@ final class NestedCalls {
     }
 
     /**
-     * Returns a {@linkplain #match matched} comparison with its other dates as text too, or null if it compares tuples.
+     * Returns a {@linkplain #markComparisons marked} comparison with its other dates as text too, or null if it
+     * compares tuples.
      *
      * @param format the comparison's SQL, with {@code %s} for each side
      */
@@ -105,12 +144,7 @@ final class NestedCalls {
 
     /** Returns the SQL of a marked call or current time, or null for any other expression. */
     @Nullable String translate(Expression value) {
-        Expression now = comparedTimes.get(value);
-        if (now == null) {
-            return null;
-        }
-        return DateExpressions.isNativeText(value)
-                ? dates.nativeCallBeside(value, now, utcDates.contains(now))
-                : (utcDates.contains(now) ? dates.withUtcText() : dates).text(now, Kind.of(now), true);
+        Supplier<String> sql = marked.get(value);
+        return sql == null ? null : sql.get();
     }
 }

@@ -457,7 +457,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private void prepareSubquery(Expression value, SelectStatement query) {
         markNumber(value);
         matchStrings(List.of(value, query));
-        calls.match(List.of(value, query));
+        calls.markComparisons(List.of(value, query));
     }
 
     /** Emulates {@code ALL} and {@code ANY}. The superclass swaps their operands. */
@@ -498,7 +498,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             }
         }
         prepareSides(sides);
-        calls.match(sides);
+        calls.markComparisons(sides);
         if (DateExpressions.partsOf(list.getTestExpression()).anyMatch(mixed::includes)
                 && list.getListExpressions().stream().anyMatch(DateExpressions::derivesFromNow)) {
             DateExpressions utc = dates.withUtcText();
@@ -557,7 +557,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private boolean compareDates(List<Expression> sides, String format) {
         sides.stream().filter(SqmParameterInterpretation.class::isInstance).forEach(this::markNumber);
         prepareSides(sides);
-        String sql = NestedCalls.isNested(sides) && calls.match(sides)
+        String sql = NestedCalls.isNested(sides) && calls.markComparisons(sides)
                 ? calls.compare(sides, format)
                 : new DateComparison(dates, mixed, sides, format).translate();
         if (sql != null) {
