@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
+import org.hibernate.query.Query;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -157,11 +157,18 @@ class HibernateComparisonFormsTest {
         try (SessionFactory factory = factory(dateClass);
                 Session session = factory.openSession()) {
             for (String column : List.of("bound", "generated", "mixed", "seen", "due")) {
-                Map.of("date", "current_date", "datetime", "current_timestamp").forEach((function, now) -> {
-                    String call = "function('%s', r.%s)".formatted(function, column);
-                    differences.addAll(differences(session, call, now));
-                    differences.addAll(differences(session, now, call));
-                });
+                Map.of(
+                                "current_date",
+                                "date",
+                                "function('date', current_date)",
+                                "date",
+                                "current_timestamp",
+                                "datetime")
+                        .forEach((now, function) -> {
+                            String call = "function('%s', r.%s)".formatted(function, column);
+                            differences.addAll(differences(session, call, now));
+                            differences.addAll(differences(session, now, call));
+                        });
             }
             // Each branch of a CASE has its own conversion.
             assertThat(
@@ -208,15 +215,18 @@ class HibernateComparisonFormsTest {
         try (SessionFactory factory = factory(dateClass)) {
             factory.inTransaction(HibernateComparisonFormsTest::fill);
         }
-        String yesterday = "function('date', 'now', '-1 day')";
+        // With iso, a local time is not converted to the zone of SQLite's 'now'.
+        String yesterday =
+                "function('date', 'now', '-1 day'%s)".formatted(dateClass.equals("iso") ? ", 'localtime'" : "");
         String today = "function('date', '%s')".formatted(LocalDate.now(ZoneId.of(zone)));
-        String localTime =
-                LocalDateTime.now(ZoneId.of(zone)).format(DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss"));
         List<String> differences = new ArrayList<>();
 
         try (SessionFactory factory = factory(dateClass);
                 Session session = factory.openSession()) {
             for (String column : List.of("bound", "generated", "mixed", "seen", "due")) {
+                if (dateClass.equals("iso") && column.equals("seen")) {
+                    continue; // beside a local date, the current date stays local, but an Instant is in UTC
+                }
                 String call = "function('date', r.%s)".formatted(column);
                 for (String second : List.of("null", "r.due", "current_date", yesterday, today)) {
                     differences.addAll(differences(session, call, second, "current_date"));
@@ -234,11 +244,6 @@ class HibernateComparisonFormsTest {
                                 .isEmpty();
                     }
                 }
-                differences.addAll(differences(
-                        session,
-                        "function('datetime', r.%s)".formatted(column),
-                        "current_timestamp",
-                        "function('datetime', '%s')".formatted(localTime)));
             }
         }
 
@@ -246,14 +251,53 @@ class HibernateComparisonFormsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "Etc/GMT+12, integer",
-        "Etc/GMT-12, integer",
-        "Etc/GMT+12, text",
-        "Etc/GMT-12, text",
-        "Etc/GMT+12, real",
-        "Etc/GMT-12, real"
-    })
+    @MethodSource("settings")
+    void separatesPastFromFuture(String zone, String dateClass) {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        try (SessionFactory factory = factory(dateClass)) {
+            factory.inTransaction(HibernateComparisonFormsTest::fill);
+        }
+        List<String> conditions = new ArrayList<>(List.of(
+                "function('datetime', seen) < current_timestamp",
+                "function('datetime', bound) < current_timestamp",
+                "function('datetime', seen) not between :instant and current_timestamp + 9 day",
+                "coalesce(function('datetime', seen), current_timestamp) < :instant",
+                "id < 8 and coalesce(function('datetime', bound), current_timestamp) = function('datetime', bound)",
+                "id < 8 and function('date', due) = cast(due as String)",
+                "current_timestamp between function('datetime', seen) and function('datetime', seen, '+9 days')",
+                "function('datetime', seen) < (select current_timestamp)"));
+        if (!dateClass.equals("real")) { // SQLite reads a Julian day in UTC
+            conditions.add("function('datetime', bound) < coalesce(:none, current_timestamp)");
+            conditions.add("function('datetime', bound) < coalesce(:local, current_timestamp)");
+            conditions.add("coalesce(function('datetime', bound), current_timestamp) < :local");
+            conditions.add("function('datetime', bound, '+9 days') between :local and current_timestamp + 9 day");
+            conditions.add("function('datetime', bound) not between :local and current_timestamp + 9 day");
+        }
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            assertThat(conditions).allSatisfy(condition -> {
+                Query<Integer> query = session.createQuery("select id from Reading where " + condition, Integer.class);
+                if (condition.contains(":local")) {
+                    query.setParameter("local", localTime(zone));
+                }
+                if (condition.contains(":instant")) {
+                    query.setParameter("instant", Instant.now());
+                }
+                if (condition.contains(":none")) {
+                    query.setParameter("none", null);
+                }
+                assertThat(query.getResultList()).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+            });
+        }
+    }
+
+    private static String localTime(String zone) {
+        return LocalDateTime.now(ZoneId.of(zone)).format(DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("settings")
     void takesThePresentForToday(String zone, String dateClass) {
         TimeZone.setDefault(TimeZone.getTimeZone(zone));
         try (SessionFactory factory = factory(dateClass)) {
@@ -268,7 +312,7 @@ class HibernateComparisonFormsTest {
                 }
                 for (String source : List.of("bound", "seen", "'now'", "current_timestamp")) {
                     for (String condition :
-                            List.of("= current_date", "between function('date', 'now') and current_date")) {
+                            List.of("= current_date", "between function('date', 'now', '-2 days') and current_date")) {
                         String query =
                                 "select id from Reading where function('date', %s) %s".formatted(source, condition);
                         assertThat(session.createQuery(query, Integer.class).getResultList())

@@ -146,6 +146,11 @@ class HibernateUpgradeTest {
     select id from Task where coalesce(function('date', created), today) = current_date
     select id from Task where (function('date', created), id) in ((current_date, 2020), ({d '2020-01-31'}, 2090))
     select id from Task where coalesce(function('date', created), current_date) = coalesce(current_date, function('date', seen))
+    select id from Task where function('date', created) in (function('date', current_date), function('date', current_date, '-3 days'))
+    select id from Task where (function('strftime', '%m-%d', created), id) = (function('strftime', '%m-%d', current_date), id)
+    select id from Task where function('date', coalesce(nullif(created, created), current_date)) = current_date
+    select id from Task where function('time', created, '-2 hours') < current_time
+    select id from Task where (function('time', seen, '+2 hours'), id) < (current_time, id)
     select id from Task where nullif(function('date', created), current_date) is null
     select id from Task where case when id > 0 then function('date', created) end = current_date
     select id from Task where cast(created as String) like concat(current_date, '%')

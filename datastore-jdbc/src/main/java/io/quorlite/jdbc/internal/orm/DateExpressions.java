@@ -168,6 +168,35 @@ record DateExpressions(
         };
     }
 
+    /**
+     * Returns whether an expression derives from the current time, or is a call that reads the current date or time of
+     * day.
+     */
+    static boolean isCurrent(SqlAstNode node) {
+        return derivesFromNow(node)
+                || argumentsOfCall(node)
+                        .anyMatch(argument -> derivesFromNow(argument) && !isTimestamp(Kind.of(argument)));
+    }
+
+    /**
+     * Returns whether an expression is a call that reads an {@code Instant} or {@code 'now'}, and returns it in UTC.
+     */
+    static boolean readsInstant(SqlAstNode node) {
+        return argumentsOfCall(node)
+                        .anyMatch(argument -> Kind.of(argument) == Kind.INSTANT || isLiteral(argument, "now"))
+                && !isLocalized(node);
+    }
+
+    /** Returns whether an expression may be text whose zone the dialect cannot convert. */
+    static boolean mayBeString(SqlAstNode node) {
+        return node instanceof SqmParameterInterpretation
+                || (Kind.of(node) == null && argumentsOfCall(node).allMatch(argument -> Kind.of(argument) == null));
+    }
+
+    private static Stream<? extends SqlAstNode> argumentsOfCall(SqlAstNode node) {
+        return isNativeText(node) ? ((FunctionExpression) node).getArguments().stream() : Stream.empty();
+    }
+
     /** Returns whether an expression calls one of SQLite's own date functions that return text. */
     static boolean isNativeText(SqlAstNode node) {
         return Kind.of(node) == null
@@ -178,7 +207,7 @@ record DateExpressions(
 
     /**
      * Returns the condition that one of SQLite's own date functions reads UTC's day in a comparison with the current
-     * date, or null if no row can meet that condition.
+     * date or time of day, or null if no row can meet that condition.
      *
      * @param inUtc whether the functions get their timestamps converted to UTC
      */
@@ -186,14 +215,15 @@ record DateExpressions(
         if (!recognizesUtcText(storage)
                 || sides.stream()
                         .flatMap(DateExpressions::termsOf)
-                        .noneMatch(term -> derivesFromNow(term) && Kind.of(term) == Kind.DATE)) {
+                        .noneMatch(term ->
+                                derivesFromNow(term) && (Kind.of(term) == Kind.DATE || Kind.of(term) == Kind.TIME))) {
             return null;
         }
         boolean readsOnlyNow = sides.stream().anyMatch(side -> isNativeText(side) && mentionsNow(side))
-                && sides.stream().allMatch(side -> mentionsNow(side) || derivesFromNow(side));
+                && sides.stream().allMatch(side -> mentionsNow(side) || isCurrent(side));
         return sides.stream()
                 .filter(side -> isNativeText(side) && !isLocalized(side))
-                .flatMap(side -> ((FunctionExpression) side).getArguments().stream())
+                .flatMap(DateExpressions::argumentsOfCall)
                 .filter(source ->
                         (isTimestamp(Kind.of(source)) || Kind.of(source) == Kind.DATE) && !derivesFromNow(source))
                 .findFirst()
@@ -206,12 +236,23 @@ record DateExpressions(
         if (Kind.of(source) == Kind.DATE) {
             return isGeneratedDate(operands.apply(source));
         }
-        return inUtc || Kind.of(source) == Kind.INSTANT || (storage.isNumeric() && !storesMillis())
+        return inUtc
+                        || Kind.of(source) == Kind.INSTANT
+                        || (storage.isNumeric() && !storesMillis() && !isJulianMidnight(source))
                 ? ALWAYS
                 : isForeignText(operands.apply(source));
     }
 
-    private boolean storesMillis() {
+    /**
+     * Returns whether an argument may be the Julian day of a local midnight, which is the day before in UTC in the
+     * east.
+     */
+    private boolean isJulianMidnight(SqlAstNode argument) {
+        return storage.dateClass() == DateStorage.DateClass.REAL
+                && termsOf(argument).anyMatch(term -> Kind.of(term) == Kind.DATE);
+    }
+
+    boolean storesMillis() {
         return storage.dateClass() == DateStorage.DateClass.INTEGER && !storage.seconds();
     }
 
@@ -229,18 +270,36 @@ record DateExpressions(
         // Hibernate does not know the type of those functions, and therefore neither that of a parameter beside them.
         Kind untyped = sides.stream()
                 .filter(side -> nameOf(side).matches("date|datetime"))
-                .map(side -> nameOf(side).equals("date")
-                        ? Kind.DATE
-                        : Kind.of(argument(side, 0)) == Kind.INSTANT ? Kind.INSTANT : Kind.TIMESTAMP)
+                .map(side -> nameOf(side).equals("date") ? Kind.DATE : Kind.TIMESTAMP)
                 .findFirst()
                 .orElse(null);
         return sides.stream().map(side -> {
             if (isNativeText(side) && hasDateArgument((FunctionExpression) side)) {
                 return nativeCall((FunctionExpression) side, inUtc);
             }
-            boolean isUntyped = Kind.of(side) == null && side instanceof SqmParameterInterpretation;
-            return text(side, isUntyped ? untyped : Kind.of(side), inUtc);
+            return text(
+                    side,
+                    side instanceof SqmParameterInterpretation ? kindBeside(side, sides, untyped) : Kind.of(side),
+                    inUtc);
         });
+    }
+
+    /**
+     * Returns the kind of a value that is compared with SQLite's own date functions. Hibernate takes a parameter for a
+     * local timestamp beside the current time, even if the functions read an instant.
+     *
+     * @param untyped the kind of a value whose type Hibernate does not know
+     */
+    static @Nullable Kind kindBeside(Expression value, List<Expression> others, @Nullable Kind untyped) {
+        Kind kind = Kind.of(value) == null ? untyped : Kind.of(value);
+        return kind == Kind.TIMESTAMP
+                        && value instanceof SqmParameterInterpretation
+                        && (Kind.of(value) == null || others.stream().anyMatch(DateExpressions::derivesFromNow))
+                        && others.stream()
+                                .flatMap(DateExpressions::argumentsOfCall)
+                                .anyMatch(source -> Kind.of(source) == Kind.INSTANT)
+                ? Kind.INSTANT
+                : kind;
     }
 
     /**
@@ -248,8 +307,8 @@ record DateExpressions(
      * time. The current time cannot follow each row's form there, so the call adapts instead.
      *
      * @param inUtc whether the call gets its timestamps converted to UTC
-     * @param today the local date with which the call is compared, so that UTC's today must move to the local today;
-     *     null if the call's result must not move
+     * @param today the current date, if a result in UTC must be shifted by the days between the UTC date and the local
+     *     date; otherwise null
      */
     String nativeCallBeside(Expression call, boolean inUtc, @Nullable Expression today) {
         String sql = nativeCall((FunctionExpression) call, inUtc || mentionsNow(call));
@@ -263,15 +322,13 @@ record DateExpressions(
     /** Returns whether an expression or a native call has the current timestamp, which is in UTC for SQLite. */
     static boolean mentionsNow(SqlAstNode node) {
         if (isNativeText(node)) {
-            return ((FunctionExpression) node).getArguments().stream().anyMatch(DateExpressions::mentionsNow)
-                    && !isLocalized(node);
+            return argumentsOfCall(node).anyMatch(DateExpressions::mentionsNow) && !isLocalized(node);
         }
         return isLiteral(node, "now") || (derivesFromNow(node) && isTimestamp(Kind.of(node)));
     }
 
     private static boolean isLocalized(SqlAstNode call) {
-        return ((FunctionExpression) call)
-                .getArguments().stream().anyMatch(argument -> isLiteral(argument, "localtime"));
+        return argumentsOfCall(call).anyMatch(argument -> isLiteral(argument, "localtime"));
     }
 
     private static boolean isLiteral(SqlAstNode node, String text) {
@@ -284,24 +341,42 @@ record DateExpressions(
         if (kind == null || kind == Kind.UTC_TIME || !recognizesUtcText(storage)) {
             return value;
         }
-        if (derivesFromNow(node) && kind == Kind.DATE && inUtc && utcText) {
-            // The other side is a date in UTC, so the distance from today counts from UTC's today.
-            return "date(unixepoch()+(%s-%s)/1000,'unixepoch')"
-                    .formatted(local(node), DateSql.startOfDay(DateSql.now(zone(kind))));
+        if (derivesFromNow(node) && !isTimestamp(kind) && inUtc && utcText) {
+            return currentInUtc(node);
         }
         if (derivesFromNow(node)) {
             return asUtcText(kind, node);
         }
         ZoneId zone = inUtc && isTimestamp(kind) ? ZoneOffset.UTC : zone(kind);
+        if (kind == Kind.INSTANT && !storage.isNumeric()) {
+            zone = textZone(Kind.of(node)); // the text is in UTC already, whichever type Hibernate assumes
+        }
         return "iif(%s,%2$s,coalesce(%3$s,%2$s))".formatted(isForeignText(value), value, iso(kind, millis(node, zone)));
+    }
+
+    /** Returns a value that derives from the current time, with the same distance from the current time in UTC. */
+    String currentInUtc(SqlAstNode node) {
+        Kind kind = Kind.of(node);
+        return kind == Kind.DATE || kind == Kind.TIME
+                ? "%s(unixepoch()+(%s-%s)/1000,'unixepoch')"
+                        .formatted(kind == Kind.DATE ? "date" : "time", local(node), cut(kind, DateSql.now(zone(kind))))
+                : as(isTimestamp(kind) ? Kind.INSTANT : Kind.UTC_TIME, node);
+    }
+
+    /** Returns a timestamp as SQLite's text, in the zone of the driver's local times. */
+    String asLocalText(SqlAstNode node) {
+        return foreignText(Kind.TIMESTAMP, millis(node, localZone));
     }
 
     /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
     private String nativeCall(FunctionExpression call, boolean besideNow) {
         boolean inUtc = besideNow || call.getFunctionName().matches("julianday|unixepoch");
         boolean converts = storage.isNumeric() ? storesMillis() : inUtc;
+        boolean convertsDates = isNativeText(call)
+                && call.getArguments().stream()
+                        .noneMatch(argument -> isLiteral(argument, "localtime") || isLiteral(argument, "julianday"));
         return call.getArguments().stream()
-                .map(argument -> converts || derivesFromNow(argument)
+                .map(argument -> converts || derivesFromNow(argument) || (convertsDates && isJulianMidnight(argument))
                         ? text(argument, Kind.of(argument), inUtc)
                         : operands.apply(argument))
                 .collect(Collectors.joining(",", call.getFunctionName() + "(", ")"));

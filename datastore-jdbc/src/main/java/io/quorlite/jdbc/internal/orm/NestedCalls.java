@@ -1,6 +1,7 @@
 package io.quorlite.jdbc.internal.orm;
 
 import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
+import io.quorlite.jdbc.internal.value.DateStorage;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +13,9 @@ import org.hibernate.sql.ast.tree.expression.Literal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The comparisons of SQLite's own date functions with the current time in one query, where a tuple, a subquery or a
- * conditional expression encloses either. Both become text in one zone, so that the result equals that of the plain
- * {@link DateComparison}.
+ * The comparisons of SQLite's own date functions with the current time in one query that {@link DateComparison} cannot
+ * translate, for example because a tuple, a subquery or a conditional expression encloses one side. The calls and the
+ * current times become text in one zone.
  */
 final class NestedCalls {
     private final DateExpressions dates;
@@ -33,7 +34,7 @@ final class NestedCalls {
     }
 
     static boolean yieldsNow(Expression side) {
-        return Operands.resultsOf(side).anyMatch(DateExpressions::derivesFromNow);
+        return Operands.resultsOf(side).anyMatch(DateExpressions::isCurrent);
     }
 
     /** Returns whether one of a comparison's sides encloses a call or the current time. */
@@ -44,18 +45,52 @@ final class NestedCalls {
                 .anyMatch(value -> yieldsCall(value) || yieldsNow(value));
     }
 
-    /** Marks the calls and the current times that meet in a condition, and returns whether there are any. */
+    /**
+     * Translates a comparison, or returns null if the caller must render its sides.
+     *
+     * @param format the comparison's SQL, with {@code %s} for each side
+     */
+    @Nullable String compare(List<Expression> sides, String format) {
+        List<Expression> values = valuesOf(sides);
+        if (!(isNested(sides) || isIso() || (sides.size() > 2 && isLocalTime(values))) || !markComparisons(sides)) {
+            return new DateComparison(dates, mixed, sides, format).translate();
+        }
+        if (Operands.positionsOf(sides).size() > 1) {
+            return null;
+        }
+        Kind kind = values.stream()
+                .filter(DateExpressions::derivesFromNow)
+                .findFirst()
+                .map(Kind::of)
+                .orElse(Kind.DATE);
+        boolean inUtc = DateExpressions.isTimestamp(kind) && !isLocalTime(values);
+        return format.formatted(sides.stream()
+                .map(side -> Operands.resultsOf(side).anyMatch(NestedCalls::mayHaveDriversForm)
+                        ? dates.text(side, DateExpressions.kindBeside(side, values, kind), inUtc)
+                        : dates.operands().apply(side))
+                .toArray());
+    }
+
+    /** Marks the calls and the current times of a condition, and returns whether its other dates must become text. */
     boolean markComparisons(List<Expression> sides) {
         boolean found = false;
         int leftRows = Operands.rowsOf(sides.get(0)).size();
         for (List<Expression> position : Operands.positionsOf(sides)) {
-            if (position.stream().anyMatch(NestedCalls::yieldsCall)
-                    && position.stream().anyMatch(NestedCalls::yieldsNow)
-                    && DateExpressions.recognizesUtcText(dates.storage())) {
-                List<Expression> left = valuesOf(position.subList(0, leftRows));
-                List<Expression> right = valuesOf(position.subList(leftRows, position.size()));
-                mark(left, right);
-                mark(right, left);
+            if (position.stream().noneMatch(NestedCalls::yieldsCall)
+                    || position.stream().noneMatch(NestedCalls::yieldsNow)) {
+                continue;
+            }
+            List<Expression> left = valuesOf(position.subList(0, leftRows));
+            List<Expression> right = valuesOf(position.subList(leftRows, position.size()));
+            if (isIso() && (comparesInstantWithNow(left, right) || comparesInstantWithNow(right, left))) {
+                valuesOf(position).stream()
+                        .flatMap(DateExpressions::termsOf)
+                        .filter(DateExpressions::derivesFromNow)
+                        .forEach(now -> marked.put(now, () -> dates.currentInUtc(now)));
+            } else if (DateExpressions.recognizesUtcText(dates.storage())) {
+                boolean isLocal = isLocalTime(valuesOf(position));
+                mark(left, right, isLocal);
+                mark(right, left, isLocal);
                 found = true;
             }
         }
@@ -69,77 +104,94 @@ final class NestedCalls {
                 .toList();
     }
 
+    private boolean isIso() {
+        return dates.storage().dateClass() == DateStorage.DateClass.ISO;
+    }
+
+    /** Returns whether one side's calls all read an instant, and the opposite side has the current time. */
+    private static boolean comparesInstantWithNow(List<Expression> side, List<Expression> opposite) {
+        return opposite.stream().anyMatch(DateExpressions::isCurrent)
+                && side.stream().anyMatch(DateExpressions::readsInstant)
+                && side.stream()
+                        .allMatch(value -> DateExpressions.readsInstant(value) || DateExpressions.isCurrent(value));
+    }
+
     /**
-     * Marks one side's values. A call that reads UTC's day must meet UTC's today, so the call moves by the difference
-     * from the local today, row by row. If the call must also match a local value, the current date moves instead.
+     * Returns whether the current timestamp must be a local time, because the calls read local times and are also
+     * compared with a value that may be a string.
      */
-    private void mark(List<Expression> own, List<Expression> opposite) {
-        boolean inUtc = convertsToUtc(own, opposite);
-        Expression today = isOnlyNow(opposite) && !opposite.isEmpty() ? opposite.get(0) : null;
+    private boolean isLocalTime(List<Expression> values) {
+        List<Expression> calls =
+                values.stream().filter(DateExpressions::isNativeText).toList();
+        return values.stream().anyMatch(NestedCalls::isCurrentTimestamp)
+                && values.stream().anyMatch(DateExpressions::mayBeString)
+                && (!dates.storage().isNumeric() || dates.storesMillis())
+                && calls.stream().anyMatch(call -> !DateExpressions.mayBeString(call))
+                && calls.stream()
+                        .noneMatch(call -> DateExpressions.mentionsNow(call) || DateExpressions.readsInstant(call))
+                && calls.stream().flatMap(DateExpressions::termsOf).noneMatch(mixed::includes);
+    }
+
+    private static boolean isCurrentTimestamp(Expression value) {
+        return DateExpressions.derivesFromNow(value) && DateExpressions.isTimestamp(Kind.of(value));
+    }
+
+    /**
+     * Marks one side's values. If a call reads UTC and the opposite side is only the current date, each row's result is
+     * shifted by the days between the UTC date and the local date. Beside further values, the shift would change their
+     * comparisons, so the current date is taken in UTC instead.
+     */
+    private void mark(List<Expression> own, List<Expression> opposite, boolean isLocal) {
+        boolean inUtc = !isLocal && convertsToUtc(own, opposite);
+        Expression today = isOnlyToday(opposite) && !opposite.isEmpty() ? opposite.get(0) : null;
         for (Expression value : own) {
-            if (DateExpressions.isNativeText(value)) {
+            if (isLocal && isCurrentTimestamp(value)) {
+                marked.put(value, () -> dates.asLocalText(value));
+            } else if (DateExpressions.isCurrent(value)) {
+                // If both sides have the current date, it is in one zone on both.
+                boolean isUtc = !isOnlyToday(own)
+                        && !opposite.stream().allMatch(DateExpressions::isCurrent)
+                        && readsUtc(opposite, own, value)
+                        && (opposite.stream().noneMatch(DateExpressions::isCurrent) || readsUtc(own, opposite, value));
+                DateExpressions zone = isUtc ? dates.withUtcText() : dates;
+                marked.put(
+                        value,
+                        () -> DateExpressions.isNativeText(value)
+                                ? zone.nativeCallBeside(value, true, null)
+                                : zone.text(value, Kind.of(value), true));
+            } else if (DateExpressions.isNativeText(value)) {
                 marked.put(value, () -> dates.nativeCallBeside(value, inUtc, today));
-            } else if (DateExpressions.derivesFromNow(value)) {
-                // Current dates on both sides move together or not at all.
-                boolean moves = !isOnlyNow(own)
-                        && !isOnlyNow(opposite)
-                        && isUtcDay(opposite, own, value)
-                        && (opposite.stream().noneMatch(DateExpressions::derivesFromNow)
-                                || isUtcDay(own, opposite, value));
-                marked.put(value, () -> (moves ? dates.withUtcText() : dates).text(value, Kind.of(value), true));
             }
         }
     }
 
-    private static boolean isOnlyNow(List<Expression> side) {
-        return side.stream().allMatch(DateExpressions::derivesFromNow);
-    }
-
-    /** Returns whether one side's calls get their timestamps in UTC, because the opposite side is in UTC. */
-    private static boolean convertsToUtc(List<Expression> own, List<Expression> opposite) {
-        return opposite.stream().anyMatch(DateExpressions::mentionsNow)
-                || (own.stream().filter(DateExpressions::derivesFromNow).anyMatch(DateExpressions::mentionsNow)
-                        && opposite.stream().anyMatch(NestedCalls::hasDriversForm));
-    }
-
-    /** Returns whether each of one side's values is the current time, or a call that is known to read UTC's day. */
-    private boolean isUtcDay(List<Expression> own, List<Expression> opposite, Expression today) {
-        return own.stream()
-                .filter(value -> !DateExpressions.derivesFromNow(value))
-                .allMatch(value -> {
-                    String condition = dates.readsUtcDay(List.of(value, today), convertsToUtc(own, opposite));
-                    return DateExpressions.ALWAYS.equals(condition)
-                            || (condition != null
-                                    && DateExpressions.termsOf(value).anyMatch(mixed::includes));
-                });
-    }
-
-    private static boolean hasDriversForm(Expression value) {
-        return value instanceof SqmParameterInterpretation
-                || (Kind.of(value) != null && !DateExpressions.derivesFromNow(value));
+    private static boolean isOnlyToday(List<Expression> side) {
+        return side.stream()
+                .allMatch(value -> DateExpressions.isCurrent(value)
+                        && DateExpressions.termsOf(value).anyMatch(term -> Kind.of(term) == Kind.DATE));
     }
 
     /**
-     * Returns a {@linkplain #markComparisons marked} comparison with its other dates as text too, or null if it
-     * compares tuples.
-     *
-     * @param format the comparison's SQL, with {@code %s} for each side
+     * Returns whether one side's calls get their timestamps in UTC, because the comparison has the current timestamp.
      */
-    @Nullable String compare(List<Expression> sides, String format) {
-        if (Operands.positionsOf(sides).size() > 1) {
-            return null;
-        }
-        Kind kind = Kind.of(sides.stream()
-                .flatMap(Operands::resultsOf)
-                .filter(DateExpressions::derivesFromNow)
-                .findFirst()
-                .orElseThrow());
-        return format.formatted(sides.stream()
-                .map(side -> Operands.resultsOf(side).anyMatch(NestedCalls::hasDriversForm)
-                        ? dates.text(
-                                side, Kind.of(side) == null ? kind : Kind.of(side), DateExpressions.isTimestamp(kind))
-                        : dates.operands().apply(side))
-                .toArray());
+    private static boolean convertsToUtc(List<Expression> own, List<Expression> opposite) {
+        return opposite.stream().anyMatch(DateExpressions::mentionsNow)
+                || own.stream().anyMatch(NestedCalls::isCurrentTimestamp);
+    }
+
+    /** Returns whether each of one side's values is the current time, or a call that is known to read UTC. */
+    private boolean readsUtc(List<Expression> own, List<Expression> opposite, Expression today) {
+        return own.stream().filter(value -> !DateExpressions.isCurrent(value)).allMatch(value -> {
+            String condition = dates.readsUtcDay(List.of(value, today), convertsToUtc(own, opposite));
+            return DateExpressions.ALWAYS.equals(condition)
+                    || (condition != null && DateExpressions.termsOf(value).anyMatch(mixed::includes));
+        });
+    }
+
+    /** Returns whether a value is a parameter, or a date other than the current time. */
+    private static boolean mayHaveDriversForm(Expression value) {
+        return value instanceof SqmParameterInterpretation
+                || (Kind.of(value) != null && !DateExpressions.derivesFromNow(value));
     }
 
     /** Returns the SQL of a marked call or current time, or null for any other expression. */

@@ -557,9 +557,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private boolean compareDates(List<Expression> sides, String format) {
         sides.stream().filter(SqmParameterInterpretation.class::isInstance).forEach(this::markNumber);
         prepareSides(sides);
-        String sql = NestedCalls.isNested(sides) && calls.markComparisons(sides)
-                ? calls.compare(sides, format)
-                : new DateComparison(dates, mixed, sides, format).translate();
+        String sql = calls.compare(sides, format);
         if (sql != null) {
             append(sql);
         }
