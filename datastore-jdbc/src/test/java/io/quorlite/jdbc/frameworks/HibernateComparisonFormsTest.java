@@ -257,6 +257,7 @@ class HibernateComparisonFormsTest {
         try (SessionFactory factory = factory(dateClass)) {
             factory.inTransaction(HibernateComparisonFormsTest::fill);
         }
+        int offsetHours = TimeZone.getDefault().getRawOffset() / 3_600_000;
         List<String> conditions = new ArrayList<>(List.of(
                 "function('datetime', seen) < current_timestamp",
                 "function('datetime', bound) < current_timestamp",
@@ -264,6 +265,10 @@ class HibernateComparisonFormsTest {
                 "coalesce(function('datetime', seen), current_timestamp) < :instant",
                 "id < 8 and coalesce(function('datetime', bound), current_timestamp) = function('datetime', bound)",
                 "id < 8 and function('date', due) = cast(due as String)",
+                "id < 8 and function('date', due, '%+d hours') = cast(due as String)"
+                        .formatted(dateClass.equals("real") ? offsetHours : 0),
+                "seen < coalesce(:instant, function('date', current_date))",
+                "id < 8 and function('strftime', '%Y', current_date) = coalesce(:none, function('strftime', '%Y', current_date))",
                 "current_timestamp between function('datetime', seen) and function('datetime', seen, '+9 days')",
                 "function('datetime', seen) < (select current_timestamp)"));
         if (!dateClass.equals("real")) { // SQLite reads a Julian day in UTC

@@ -47,6 +47,10 @@ record DateExpressions(
     private static final Pattern NOW =
             Pattern.compile("(current_|local_?|offset_)(date|time|timestamp|datetime)|(current_)?instant");
 
+    /** The modifiers with which a query itself may convert a Julian day to a local time. */
+    private static final Pattern JULIAN_MODIFIER =
+            Pattern.compile("localtime|julianday|.* (hour|minute)s?|[-+]\\d+:\\d+");
+
     /** The meaning of a stored value. */
     enum Kind {
         DATE,
@@ -179,7 +183,8 @@ record DateExpressions(
     }
 
     /**
-     * Returns whether an expression is a call that reads an {@code Instant} or {@code 'now'}, and returns it in UTC.
+     * Returns whether an expression is a call that reads an {@code Instant} or {@code 'now'} without
+     * {@code 'localtime'}.
      */
     static boolean readsInstant(SqlAstNode node) {
         return argumentsOfCall(node)
@@ -206,8 +211,8 @@ record DateExpressions(
     }
 
     /**
-     * Returns the condition that one of SQLite's own date functions reads UTC's day in a comparison with the current
-     * date or time of day, or null if no row can meet that condition.
+     * Returns the condition that one of SQLite's own date functions reads UTC in a comparison with the current date or
+     * time of day, or null if no row can meet that condition.
      *
      * @param inUtc whether the functions get their timestamps converted to UTC
      */
@@ -244,8 +249,8 @@ record DateExpressions(
     }
 
     /**
-     * Returns whether an argument may be the Julian day of a local midnight, which is the day before in UTC in the
-     * east.
+     * Returns whether an argument may be the Julian day of a local midnight, which is the day before in UTC in zones
+     * east of UTC.
      */
     private boolean isJulianMidnight(SqlAstNode argument) {
         return storage.dateClass() == DateStorage.DateClass.REAL
@@ -267,12 +272,7 @@ record DateExpressions(
      */
     Stream<String> besideNativeText(List<Expression> sides) {
         boolean inUtc = utcText || sides.stream().anyMatch(DateExpressions::mentionsNow);
-        // Hibernate does not know the type of those functions, and therefore neither that of a parameter beside them.
-        Kind untyped = sides.stream()
-                .filter(side -> nameOf(side).matches("date|datetime"))
-                .map(side -> nameOf(side).equals("date") ? Kind.DATE : Kind.TIMESTAMP)
-                .findFirst()
-                .orElse(null);
+        Kind untyped = kindOfCalls(sides);
         return sides.stream().map(side -> {
             if (isNativeText(side) && hasDateArgument((FunctionExpression) side)) {
                 return nativeCall((FunctionExpression) side, inUtc);
@@ -285,8 +285,20 @@ record DateExpressions(
     }
 
     /**
-     * Returns the kind of a value that is compared with SQLite's own date functions. Hibernate takes a parameter for a
-     * local timestamp beside the current time, even if the functions read an instant.
+     * Returns the kind of the first call's result, which Hibernate does not know, or null if no call returns a date.
+     */
+    static @Nullable Kind kindOfCalls(List<Expression> values) {
+        return values.stream()
+                .filter(value -> nameOf(value).matches("date|datetime"))
+                .map(call -> nameOf(call).equals("date") ? Kind.DATE : Kind.TIMESTAMP)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Returns the kind of a value that is compared with SQLite's own date functions, or null if it is not a date.
+     * Hibernate infers a local timestamp for a parameter beside the current time, even if the functions read an
+     * instant.
      *
      * @param untyped the kind of a value whose type Hibernate does not know
      */
@@ -349,7 +361,7 @@ record DateExpressions(
         }
         ZoneId zone = inUtc && isTimestamp(kind) ? ZoneOffset.UTC : zone(kind);
         if (kind == Kind.INSTANT && !storage.isNumeric()) {
-            zone = textZone(Kind.of(node)); // the text is in UTC already, whichever type Hibernate assumes
+            zone = textZone(Kind.of(node)); // the driver binds an Instant as text in UTC
         }
         return "iif(%s,%2$s,coalesce(%3$s,%2$s))".formatted(isForeignText(value), value, iso(kind, millis(node, zone)));
     }
@@ -374,7 +386,10 @@ record DateExpressions(
         boolean converts = storage.isNumeric() ? storesMillis() : inUtc;
         boolean convertsDates = isNativeText(call)
                 && call.getArguments().stream()
-                        .noneMatch(argument -> isLiteral(argument, "localtime") || isLiteral(argument, "julianday"));
+                        .noneMatch(argument -> argument instanceof Literal literal
+                                && JULIAN_MODIFIER
+                                        .matcher(String.valueOf(literal.getLiteralValue()))
+                                        .matches());
         return call.getArguments().stream()
                 .map(argument -> converts || derivesFromNow(argument) || (convertsDates && isJulianMidnight(argument))
                         ? text(argument, Kind.of(argument), inUtc)

@@ -5,7 +5,9 @@ import io.quorlite.jdbc.internal.value.DateStorage;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.Expression;
@@ -58,17 +60,22 @@ final class NestedCalls {
         if (Operands.positionsOf(sides).size() > 1) {
             return null;
         }
-        Kind kind = values.stream()
-                .filter(DateExpressions::derivesFromNow)
-                .findFirst()
-                .map(Kind::of)
-                .orElse(Kind.DATE);
-        boolean inUtc = DateExpressions.isTimestamp(kind) && !isLocalTime(values);
+        Kind kind = kindOf(values);
+        boolean inUtc = values.stream().anyMatch(NestedCalls::isCurrentTimestamp) && !isLocalTime(values);
         return format.formatted(sides.stream()
                 .map(side -> Operands.resultsOf(side).anyMatch(NestedCalls::mayHaveDriversForm)
                         ? dates.text(side, DateExpressions.kindBeside(side, values, kind), inUtc)
                         : dates.operands().apply(side))
                 .toArray());
+    }
+
+    /** Returns the kind of a comparison's untyped values, or null if they need not be dates. */
+    private static @Nullable Kind kindOf(List<Expression> values) {
+        return Stream.concat(values.stream().filter(DateExpressions::derivesFromNow), values.stream())
+                .map(Kind::of)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(DateExpressions.kindOfCalls(values));
     }
 
     /** Marks the calls and the current times of a condition, and returns whether its other dates must become text. */
@@ -138,8 +145,8 @@ final class NestedCalls {
 
     /**
      * Marks one side's values. If a call reads UTC and the opposite side is only the current date, each row's result is
-     * shifted by the days between the UTC date and the local date. Beside further values, the shift would change their
-     * comparisons, so the current date is taken in UTC instead.
+     * shifted by the days between the UTC date and the local date. If the opposite side has other values too, the
+     * current date is taken in UTC instead.
      */
     private void mark(List<Expression> own, List<Expression> opposite, boolean isLocal) {
         boolean inUtc = !isLocal && convertsToUtc(own, opposite);
