@@ -62,6 +62,9 @@ class KubeletIT {
             assertThat(host.attempt(UPGRADE).all())
                     .as("the upgrade to etcd's image")
                     .contains("rolled");
+            // The apiserver has one etcd connection per resource, and each reconnects after its own backoff.
+            host.await("kubectl get -A --request-timeout=5s $(kubectl api-resources --verbs=list -o name | paste -sd,)"
+                    + " && kubectl get --raw /livez");
             host.await("kubectl get configmap before after && kubectl create configmap after-rollback");
 
             host.run("kubectl -n kube-system get configmap kubeadm-config -o yaml"
