@@ -18,7 +18,7 @@ jobs:
       matrix:
         job: ${{ fromJSON(github.event_name == 'schedule' && '["hunt", "acceptance"]' || '["core", "server", "cluster", "release"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.job == 'acceptance' && 300 || 90 }}
     # The scripts in .ci install their tools with apt-get, so they need Debian and root.
     container:
       image: debian:bookworm
