@@ -91,6 +91,14 @@ class HibernateComparisonFormsTest {
         return configuration.buildSessionFactory();
     }
 
+    /** Sets the JVM's zone and fills the database. A later factory samples the stored forms at its start. */
+    private void createDatabase(String zone, String dateClass) {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        try (SessionFactory factory = factory(dateClass)) {
+            factory.inTransaction(HibernateComparisonFormsTest::fill);
+        }
+    }
+
     /** Stores times around the present, none of them within an hour of it. */
     private static void fill(Session session) {
         for (int id = 0; id < 16; id++) {
@@ -148,10 +156,7 @@ class HibernateComparisonFormsTest {
     @ParameterizedTest
     @MethodSource("settings")
     void selectsTheSameRowsInEveryForm(String zone, String dateClass) {
-        TimeZone.setDefault(TimeZone.getTimeZone(zone));
-        try (SessionFactory factory = factory(dateClass)) {
-            factory.inTransaction(HibernateComparisonFormsTest::fill);
-        }
+        createDatabase(zone, dateClass);
         List<String> differences = new ArrayList<>();
 
         try (SessionFactory factory = factory(dateClass);
@@ -211,10 +216,7 @@ class HibernateComparisonFormsTest {
     @ParameterizedTest
     @MethodSource("settings")
     void comparesTheChosenValueAsOnItsOwn(String zone, String dateClass) {
-        TimeZone.setDefault(TimeZone.getTimeZone(zone));
-        try (SessionFactory factory = factory(dateClass)) {
-            factory.inTransaction(HibernateComparisonFormsTest::fill);
-        }
+        createDatabase(zone, dateClass);
         // With iso, a local time is not converted to the zone of SQLite's 'now'.
         String yesterday =
                 "function('date', 'now', '-1 day'%s)".formatted(dateClass.equals("iso") ? ", 'localtime'" : "");
@@ -253,10 +255,7 @@ class HibernateComparisonFormsTest {
     @ParameterizedTest
     @MethodSource("settings")
     void separatesPastFromFuture(String zone, String dateClass) {
-        TimeZone.setDefault(TimeZone.getTimeZone(zone));
-        try (SessionFactory factory = factory(dateClass)) {
-            factory.inTransaction(HibernateComparisonFormsTest::fill);
-        }
+        createDatabase(zone, dateClass);
         int offsetHours = TimeZone.getDefault().getRawOffset() / 3_600_000;
         List<String> conditions = new ArrayList<>(List.of(
                 "function('datetime', seen) < current_timestamp",
