@@ -1,6 +1,9 @@
 package io.quorlite.jdbc.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.PlainSessionSource;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
@@ -27,10 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that a comparison of one of SQLite's date functions with the current time selects the same rows in a tuple, a
- * subquery or a conditional expression as on its own.
+ * Checks that a comparison with one of SQLite's date functions selects the same rows in a tuple, a subquery or a
+ * conditional expression as on its own, and that the dialect reports a result in an unexpected time zone.
  */
 @Full
 class HibernateComparisonFormsTest {
@@ -129,8 +134,12 @@ class HibernateComparisonFormsTest {
     private static List<String> differences(Session session, String left, String right) {
         List<String> differences = new ArrayList<>();
         for (String form : FORMS.lines().toList()) {
-            if (right.contains("mixed") && form.matches(".*(then B else A|coalesce\\(A, B).*")) {
+            boolean choosesBetweenSides = form.matches(".*(then B else A|coalesce\\(A, B).*");
+            if (choosesBetweenSides && right.contains("mixed")) {
                 continue; // the manual excludes a column with both forms beside the current date and another value
+            }
+            if (choosesBetweenSides && left.contains("'now'") && right.contains("bound")) {
+                continue; // the dialect warns that SQLite's 'now' is in UTC, and leaves the local times unconverted
             }
             for (String operator : form.contains("OP") ? List.of("=", "<") : List.of("=")) {
                 String condition = form.replace("OP", operator)
@@ -196,6 +205,148 @@ class HibernateComparisonFormsTest {
         assertThat(differences).isEmpty();
     }
 
+    @ParameterizedTest
+    @MethodSource("settings")
+    void comparesStoredDatesAlikeInEveryForm(String zone, String dateClass) {
+        createDatabase(zone, dateClass);
+        List<String> differences = new ArrayList<>();
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            for (String pair : List.of(
+                    "function('date', current_date); r.due",
+                    "function('date', 'now', '-1 day'); r.due",
+                    "function('date', r.bound); r.due",
+                    "function('date', r.generated); r.due",
+                    "function('date', r.bound); function('date', 'now')",
+                    "function('datetime', r.bound); function('datetime', 'now', '-1 hour')",
+                    "function('datetime', r.bound, '+1 hour'); r.bound",
+                    "function('datetime', r.seen, '-1 hour'); r.seen",
+                    "function('datetime', 'now'); r.bound",
+                    "function('datetime', 'now'); r.seen",
+                    "function('datetime', 'now'); r.generated")) {
+                String[] sides = pair.split("; ");
+                differences.addAll(differences(session, sides[0], sides[1]));
+                differences.addAll(differences(session, sides[1], sides[0]));
+            }
+        }
+
+        assertThat(differences).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"integer", "text", "real", "iso"})
+    void findsADayInALongListOfParameters(String dateClass) {
+        createDatabase("America/New_York", dateClass);
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            LocalDate day = session.find(Reading.class, 8).due;
+            List<LocalDate> days = day.datesUntil(day.plusDays(5000)).toList();
+            List<Integer> expected = session.createQuery("select id from Reading where due >= :day", Integer.class)
+                    .setParameter("day", day)
+                    .getResultList();
+            for (List<?> list : List.of(days, days.stream().map(String::valueOf).toList())) {
+                assertThat(session.createQuery(
+                                        "select id from Reading where function('date', due) in :days", Integer.class)
+                                .setParameterList("days", list)
+                                .getResultList())
+                        .containsExactlyElementsOf(expected);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Etc/GMT+12", "Etc/GMT-12", "UTC"})
+    void rejectsACurrentTimeThatMayBeLocalOrInUtc(String zone) {
+        createDatabase(zone, "iso");
+
+        try (SessionFactory factory = factory("iso");
+                Session session = factory.openSession()) {
+            for (String condition : List.of(
+                    "case when id < 8 then function('date', seen) else due end = current_date",
+                    "current_date between function('date', seen) and function('date', bound)",
+                    "function('date', seen, '-10 hours') = current_date",
+                    "function('date', seen, concat(cast(id as String), ' hours')) in (select current_date)",
+                    "function('strftime', '%Y-%m-%d', seen, '+09:00') = function('date', current_date)",
+                    "function('datetime', seen, '+9 hours') < local datetime",
+                    "function('time', seen, '+9 hours') < local time")) {
+                Query<Integer> query = session.createQuery("select id from Reading where " + condition, Integer.class);
+                if (zone.equals("UTC")) {
+                    assertThatCode(query::getResultList).as(condition).doesNotThrowAnyException();
+                } else {
+                    assertThatThrownBy(query::getResultList, condition).hasMessageContaining("cast");
+                }
+            }
+            // Neither a string nor a duration makes the zone ambiguous.
+            assertThat(differingRows(
+                            session,
+                            "function('date', seen) = current_date",
+                            "coalesce(function('date', seen), '9999-12-31') = current_date"))
+                    .isEmpty();
+            assertThat(differingRows(
+                            session,
+                            "seen + 8 hour < current_timestamp",
+                            "function('datetime', seen, '+8 hours') < current_timestamp"))
+                    .isEmpty();
+        }
+    }
+
+    /** Returns the warnings about SQLite's functions that the conditions cause. */
+    private List<String> warningsOf(String dateClass, String... conditions) {
+        Logger log = Logger.getLogger("io.quorlite.jdbc.internal.orm.MappingCheck");
+        List<String> warnings = new ArrayList<>();
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            log.setFilter(warning -> !warnings.add(warning.getMessage()));
+            for (String condition : conditions) {
+                differingRows(session, condition, condition);
+            }
+        } finally {
+            log.setFilter(null);
+        }
+        return warnings;
+    }
+
+    @ParameterizedTest
+    @MethodSource("settings")
+    void warnsOnceIfSqliteReadsATimestampInUtc(String zone, String dateClass) {
+        createDatabase(zone, dateClass);
+
+        assertThat(warningsOf(dateClass, "function('date', seen) = due", "function('date', seen) is null"))
+                .singleElement(STRING)
+                .contains("date()", "UTC", zone, "cast");
+        assertThat(warningsOf(dateClass, "function('date', 'now') = due")).hasSize(1);
+        assertThat(warningsOf(dateClass, "function('date', generated) = due")).hasSize(dateClass.equals("iso") ? 0 : 1);
+        assertThat(warningsOf(dateClass, "function('date', bound) = due")).hasSize(dateClass.equals("real") ? 1 : 0);
+        assertThat(warningsOf(dateClass, "function('date', due) = due", "seen < current_timestamp"))
+                .isEmpty();
+        TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
+        assertThat(warningsOf(dateClass, "function('date', seen) = due")).isEmpty();
+    }
+
+    /** Follows the advice of the warning and the error about SQLite's functions. */
+    @ParameterizedTest
+    @MethodSource("settings")
+    void castsToTheLocalDateAndTime(String zone, String dateClass) {
+        createDatabase(zone, dateClass);
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            for (String column : List.of("seen", "bound")) {
+                assertThat(differingRows(
+                                session, "due = current_date", "cast(%s as LocalDate) = current_date".formatted(column)))
+                        .isEmpty();
+                assertThat(session.createQuery(
+                                        "select id from Reading where cast(%s as LocalDateTime) < :now".formatted(column),
+                                        Integer.class)
+                                .setParameter("now", LocalDateTime.now(ZoneId.of(zone)))
+                                .getResultList())
+                        .containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+            }
+        }
+    }
+
     /** Returns the choices between two values that do not compare with a third as the chosen value does. */
     private static List<String> differences(Session session, String first, String second, String other) {
         List<String> differences = new ArrayList<>();
@@ -227,7 +378,7 @@ class HibernateComparisonFormsTest {
                 Session session = factory.openSession()) {
             for (String column : List.of("bound", "generated", "mixed", "seen", "due")) {
                 if (dateClass.equals("iso") && column.equals("seen")) {
-                    continue; // beside a local date, the current date stays local, but an Instant is in UTC
+                    continue; // the dialect rejects a choice between an Instant's day and a local date
                 }
                 String call = "function('date', r.%s)".formatted(column);
                 for (String second : List.of("null", "r.due", "current_date", yesterday, today)) {

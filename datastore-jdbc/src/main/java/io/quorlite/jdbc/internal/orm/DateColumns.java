@@ -122,14 +122,19 @@ final class DateColumns {
         if (!DateExpressions.recognizesUtcText(storage) || !(withText.contains(name) || isEmpty(name))) {
             return false;
         }
-        if (warned.add(name)) {
-            MappingCheck.warn(
+            warnOnce(name,
                     "column " + name + " gets the current time as text in UTC unless it has dates in date_class="
                             + storage.dateClass()
                             + ". A local date or time then reads it unconverted, and queries may be slow or wrong;"
                             + " use date_class=iso as docs/guides/spring.md describes");
-        }
         return true;
+    }
+
+    /** Logs a warning, unless one was logged about that subject. */
+    void warnOnce(String subject, String message) {
+        if (warned.add(subject)) {
+            MappingCheck.warn(message);
+        }
     }
 
     /** Returns the SQL condition that a column's first rows have values, and only in the driver's form. */

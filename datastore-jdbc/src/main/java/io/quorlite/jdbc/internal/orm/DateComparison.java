@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param format the comparison's SQL, with {@code %s} for each side
  */
-record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> sides, String format) {
+record DateComparison(DateExpressions dates, MixedDates mixed, SqliteCalls calls, List<Expression> sides, String format) {
 
     /** Returns the SQL, or null if the sides need no conversion. */
     @Nullable String translate() {
@@ -28,7 +28,7 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
                 && sides.stream().allMatch(side -> isGenerated(side) || isConstant(side))) {
             return withGeneratedText();
         }
-        if (sides.stream().anyMatch(DateExpressions::isNativeText)) {
+        if (sides.stream().anyMatch(SqliteCalls::isNativeText)) {
             return converted();
         }
         List<Kind> kinds = sides.stream().map(Kind::of).filter(Objects::nonNull).toList();
@@ -47,17 +47,17 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
     }
 
     private String converted() {
-        if (sides.stream().noneMatch(DateExpressions::isNativeText)) {
+        if (sides.stream().noneMatch(SqliteCalls::isNativeText)) {
             return with(side -> dates.comparing(sides).as(Kind.INSTANT, side));
         }
-        String local = format.formatted(dates.besideNativeText(sides).toArray());
-        String isUtc = dates.readsUtcDay(sides, sides.stream().anyMatch(DateExpressions::mentionsNow));
+        String local = format.formatted(calls.besideNativeText(sides).toArray());
+        String isUtc = calls.readsUtcDay(sides, sides.stream().anyMatch(SqliteCalls::mentionsNow));
         return isUtc == null
                 ? local
                 : "iif(%s,%s,%s)"
                         .formatted(
                                 isUtc,
-                                format.formatted(dates.withUtcText()
+                                format.formatted(calls.withUtcText()
                                         .besideNativeText(sides)
                                         .toArray()),
                                 local);
@@ -76,7 +76,7 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
     }
 
     private static boolean isConstant(Expression side) {
-        if (DateExpressions.isNativeText(side)) {
+        if (SqliteCalls.isNativeText(side)) {
             return ((FunctionExpression) side)
                     .getArguments().stream()
                             .allMatch(argument -> argument instanceof Literal && Kind.of(argument) == null);
@@ -91,7 +91,7 @@ record DateComparison(DateExpressions dates, MixedDates mixed, List<Expression> 
     private String withGeneratedText() {
         List<Expression> generated = sides.stream().filter(this::isGenerated).toList();
         Expression first = generated.get(0);
-        String text = with(side -> isGenerated(side) || DateExpressions.isNativeText(side)
+        String text = with(side -> isGenerated(side) || SqliteCalls.isNativeText(side)
                 ? stored(side)
                 : dates.comparing(sides).asTextOf(first, side));
         // Native SQL may still bind a number, which sorts before all text. A join needs a plain comparison.

@@ -41,15 +41,8 @@ record DateExpressions(
         Function<SqlAstNode, String> operands,
         boolean utcText,
         BooleanSupplier readsMixedTable) {
-    /** The SQL condition that every row meets. */
-    static final String ALWAYS = "true";
-
     private static final Pattern NOW =
             Pattern.compile("(current_|local_?|offset_)(date|time|timestamp|datetime)|(current_)?instant");
-
-    /** The modifiers with which a query itself may convert a Julian day to a local time. */
-    private static final Pattern JULIAN_MODIFIER =
-            Pattern.compile("localtime|julianday|.* (hour|minute)s?|[-+]\\d+:\\d+");
 
     /** The meaning of a stored value. */
     enum Kind {
@@ -74,6 +67,12 @@ record DateExpressions(
                 default -> null;
             };
         }
+    }
+
+    /** Returns whether the JVM and Hibernate both use UTC, so that local times need no conversion. */
+    boolean isInUtc() {
+        return Stream.of(localZone, textZone, ZoneId.systemDefault())
+                .allMatch(zone -> zone.normalized().equals(ZoneOffset.UTC));
     }
 
     /** Returns whether the driver's values differ in form from SQLite's {@code current_timestamp}. */
@@ -172,179 +171,13 @@ record DateExpressions(
         };
     }
 
-    /**
-     * Returns whether an expression derives from the current time, or is a call that reads the current date or time of
-     * day.
-     */
-    static boolean isCurrent(SqlAstNode node) {
-        return derivesFromNow(node)
-                || argumentsOfCall(node)
-                        .anyMatch(argument -> derivesFromNow(argument) && !isTimestamp(Kind.of(argument)));
-    }
-
-    /**
-     * Returns whether an expression is a call that reads an {@code Instant} or {@code 'now'} without
-     * {@code 'localtime'}.
-     */
-    static boolean readsInstant(SqlAstNode node) {
-        return argumentsOfCall(node)
-                        .anyMatch(argument -> Kind.of(argument) == Kind.INSTANT || isLiteral(argument, "now"))
-                && !isLocalized(node);
-    }
-
-    /** Returns whether an expression may be text whose zone the dialect cannot convert. */
-    static boolean mayBeString(SqlAstNode node) {
-        return node instanceof SqmParameterInterpretation
-                || (Kind.of(node) == null && argumentsOfCall(node).allMatch(argument -> Kind.of(argument) == null));
-    }
-
-    private static Stream<? extends SqlAstNode> argumentsOfCall(SqlAstNode node) {
-        return isNativeText(node) ? ((FunctionExpression) node).getArguments().stream() : Stream.empty();
-    }
-
-    /** Returns whether an expression calls one of SQLite's own date functions that return text. */
-    static boolean isNativeText(SqlAstNode node) {
-        return Kind.of(node) == null
-                && nameOf(node).matches("date|time|datetime|strftime")
-                && !((FunctionExpression) node).getArguments().isEmpty()
-                && ((FunctionExpression) node).getArguments().stream().noneMatch(Format.class::isInstance);
-    }
-
-    /**
-     * Returns the condition that one of SQLite's own date functions reads UTC in a comparison with the current date or
-     * time of day, or null if no row can meet that condition.
-     *
-     * @param inUtc whether the functions get their timestamps converted to UTC
-     */
-    @Nullable String readsUtcDay(List<Expression> sides, boolean inUtc) {
-        if (!recognizesUtcText(storage)
-                || sides.stream()
-                        .flatMap(DateExpressions::termsOf)
-                        .noneMatch(term ->
-                                derivesFromNow(term) && (Kind.of(term) == Kind.DATE || Kind.of(term) == Kind.TIME))) {
-            return null;
-        }
-        boolean readsOnlyNow = sides.stream().anyMatch(side -> isNativeText(side) && mentionsNow(side))
-                && sides.stream().allMatch(side -> mentionsNow(side) || isCurrent(side));
-        return sides.stream()
-                .filter(side -> isNativeText(side) && !isLocalized(side))
-                .flatMap(DateExpressions::argumentsOfCall)
-                .filter(source ->
-                        (isTimestamp(Kind.of(source)) || Kind.of(source) == Kind.DATE) && !derivesFromNow(source))
-                .findFirst()
-                .map(source -> isReadInUtc(source, inUtc))
-                .orElse(readsOnlyNow ? ALWAYS : null);
-    }
-
-    /** Returns the condition that SQLite's own date functions get a stored date or timestamp in UTC. */
-    private String isReadInUtc(SqlAstNode source, boolean inUtc) {
-        if (Kind.of(source) == Kind.DATE) {
-            return isGeneratedDate(operands.apply(source));
-        }
-        return inUtc
-                        || Kind.of(source) == Kind.INSTANT
-                        || (storage.isNumeric() && !storesMillis() && !isJulianMidnight(source))
-                ? ALWAYS
-                : isForeignText(operands.apply(source));
-    }
-
-    /**
-     * Returns whether an argument may be the Julian day of a local midnight, which is the day before in UTC in zones
-     * east of UTC.
-     */
-    private boolean isJulianMidnight(SqlAstNode argument) {
-        return storage.dateClass() == DateStorage.DateClass.REAL
-                && termsOf(argument).anyMatch(term -> Kind.of(term) == Kind.DATE);
-    }
-
     boolean storesMillis() {
         return storage.dateClass() == DateStorage.DateClass.INTEGER && !storage.seconds();
     }
 
     /** Returns the condition that a date is stored as a whole timestamp in UTC. A script writes midnight instead. */
-    private static String isGeneratedDate(String value) {
+    static String isGeneratedDate(String value) {
         return "%1$s=datetime(%1$s) and time(%1$s)<>'00:00:00'".formatted(value);
-    }
-
-    /**
-     * Returns the sides of a comparison with one of SQLite's own date functions, with dates as text in one zone. After
-     * {@link #withUtcText}, the current date is UTC's.
-     */
-    Stream<String> besideNativeText(List<Expression> sides) {
-        boolean inUtc = utcText || sides.stream().anyMatch(DateExpressions::mentionsNow);
-        Kind untyped = kindOfCalls(sides);
-        return sides.stream().map(side -> {
-            if (isNativeText(side) && hasDateArgument((FunctionExpression) side)) {
-                return nativeCall((FunctionExpression) side, inUtc);
-            }
-            return text(
-                    side,
-                    side instanceof SqmParameterInterpretation ? kindBeside(side, sides, untyped) : Kind.of(side),
-                    inUtc);
-        });
-    }
-
-    /**
-     * Returns the kind of the first call's result, which Hibernate does not know, or null if no call returns a date.
-     */
-    static @Nullable Kind kindOfCalls(List<Expression> values) {
-        return values.stream()
-                .filter(value -> nameOf(value).matches("date|datetime"))
-                .map(call -> nameOf(call).equals("date") ? Kind.DATE : Kind.TIMESTAMP)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /**
-     * Returns the kind of a value that is compared with SQLite's own date functions, or null if it is not a date.
-     * Hibernate infers a local timestamp for a parameter beside the current time, even if the functions read an
-     * instant.
-     *
-     * @param untyped the kind of a value whose type Hibernate does not know
-     */
-    static @Nullable Kind kindBeside(Expression value, List<Expression> others, @Nullable Kind untyped) {
-        Kind kind = Kind.of(value) == null ? untyped : Kind.of(value);
-        return kind == Kind.TIMESTAMP
-                        && value instanceof SqmParameterInterpretation
-                        && (Kind.of(value) == null || others.stream().anyMatch(DateExpressions::derivesFromNow))
-                        && others.stream()
-                                .flatMap(DateExpressions::argumentsOfCall)
-                                .anyMatch(source -> Kind.of(source) == Kind.INSTANT)
-                ? Kind.INSTANT
-                : kind;
-    }
-
-    /**
-     * Translates one of SQLite's own date functions for a {@linkplain NestedCalls nested comparison} with the current
-     * time. The current time cannot follow each row's form there, so the call adapts instead.
-     *
-     * @param inUtc whether the call gets its timestamps converted to UTC
-     * @param today the current date, if a result in UTC must be shifted by the days between the UTC date and the local
-     *     date; otherwise null
-     */
-    String nativeCallBeside(Expression call, boolean inUtc, @Nullable Expression today) {
-        String sql = nativeCall((FunctionExpression) call, inUtc || mentionsNow(call));
-        String isUtc = today == null ? null : readsUtcDay(List.of(call, today), inUtc);
-        return isUtc == null
-                ? sql
-                : "%s,iif(%s,%s/86400000-unixepoch()/86400,0)||' days')"
-                        .formatted(sql.substring(0, sql.length() - 1), isUtc, DateSql.now(zone(Kind.DATE)));
-    }
-
-    /** Returns whether an expression or a native call has the current timestamp, which is in UTC for SQLite. */
-    static boolean mentionsNow(SqlAstNode node) {
-        if (isNativeText(node)) {
-            return argumentsOfCall(node).anyMatch(DateExpressions::mentionsNow) && !isLocalized(node);
-        }
-        return isLiteral(node, "now") || (derivesFromNow(node) && isTimestamp(Kind.of(node)));
-    }
-
-    private static boolean isLocalized(SqlAstNode call) {
-        return argumentsOfCall(call).anyMatch(argument -> isLiteral(argument, "localtime"));
-    }
-
-    private static boolean isLiteral(SqlAstNode node, String text) {
-        return node instanceof Literal literal && text.equals(literal.getLiteralValue());
     }
 
     /** Returns a date in a form that SQLite's own date functions read, and any other expression unchanged. */
@@ -375,26 +208,14 @@ record DateExpressions(
                 : as(isTimestamp(kind) ? Kind.INSTANT : Kind.UTC_TIME, node);
     }
 
+    /** Returns the SQL for the days by which the local date is ahead of the date in UTC. */
+    String daysAheadOfUtc() {
+        return DateSql.now(zone(Kind.DATE)) + "/86400000-unixepoch()/86400";
+    }
+
     /** Returns a timestamp as SQLite's text, in the zone of the driver's local times. */
     String asLocalText(SqlAstNode node) {
         return foreignText(Kind.TIMESTAMP, millis(node, localZone));
-    }
-
-    /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
-    private String nativeCall(FunctionExpression call, boolean besideNow) {
-        boolean inUtc = besideNow || call.getFunctionName().matches("julianday|unixepoch");
-        boolean converts = storage.isNumeric() ? storesMillis() : inUtc;
-        boolean convertsDates = isNativeText(call)
-                && call.getArguments().stream()
-                        .noneMatch(argument -> argument instanceof Literal literal
-                                && JULIAN_MODIFIER
-                                        .matcher(String.valueOf(literal.getLiteralValue()))
-                                        .matches());
-        return call.getArguments().stream()
-                .map(argument -> converts || derivesFromNow(argument) || (convertsDates && isJulianMidnight(argument))
-                        ? text(argument, Kind.of(argument), inUtc)
-                        : operands.apply(argument))
-                .collect(Collectors.joining(",", call.getFunctionName() + "(", ")"));
     }
 
     /** Returns the date to which nested arithmetic adds. */
@@ -411,7 +232,8 @@ record DateExpressions(
         return mapping == null ? SqlTypes.OTHER : mapping.getJdbcType().getDefaultSqlTypeCode();
     }
 
-    private static String nameOf(SqlAstNode node) {
+    /** Returns the name of a called function, or an empty string for any other expression. */
+    static String nameOf(SqlAstNode node) {
         return node instanceof FunctionExpression call ? call.getFunctionName() : "";
     }
 
@@ -435,7 +257,7 @@ record DateExpressions(
     }
 
     /**
-     * Translates a date function. Returns null for any other function.
+     * Translates one of Hibernate's date functions. Returns null for any other function.
      *
      * @param kind the form in which a resulting date is needed; null if the result is not a date
      */
@@ -458,13 +280,10 @@ record DateExpressions(
                 yield DateSql.extract(
                         "EPOCH", isUtc ? withUtcText().millis(source, ZoneOffset.UTC) : millis(source, zone(type)));
             }
-            case "format", "strftime", "date", "time", "datetime", "julianday", "unixepoch" -> {
-                FunctionExpression function = (FunctionExpression) call;
-                if (function.getArguments().size() == 2 && argument(call, 1) instanceof Format pattern) {
-                    yield DateSql.format(local(argument(call, 0)), pattern.getFormat());
-                }
-                yield !name.equals("format") && hasDateArgument(function) ? nativeCall(function, false) : null;
-            }
+            case "format", "strftime" ->
+                ((FunctionExpression) call).getArguments().size() == 2 && argument(call, 1) instanceof Format pattern
+                        ? DateSql.format(local(argument(call, 0)), pattern.getFormat())
+                        : null;
             case "concat" ->
                 hasDateArgument((FunctionExpression) call)
                         ? ((FunctionExpression) call)
@@ -484,7 +303,7 @@ record DateExpressions(
         };
     }
 
-    private static boolean hasDateArgument(FunctionExpression call) {
+    static boolean hasDateArgument(FunctionExpression call) {
         return call.getArguments().stream().anyMatch(argument -> Kind.of(argument) != null);
     }
 

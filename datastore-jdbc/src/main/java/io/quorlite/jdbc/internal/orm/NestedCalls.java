@@ -2,7 +2,13 @@ package io.quorlite.jdbc.internal.orm;
 
 import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import io.quorlite.jdbc.internal.value.DateStorage;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.hibernate.sql.ast.spi.SqlSelection;
+import org.hibernate.sql.ast.tree.select.QuerySpec;
+import org.hibernate.sql.ast.tree.select.SelectStatement;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,34 +21,41 @@ import org.hibernate.sql.ast.tree.expression.Literal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The comparisons of SQLite's own date functions with the current time in one query that {@link DateComparison} cannot
- * translate, for example because a tuple, a subquery or a conditional expression encloses one side. The calls and the
- * current times become text in one zone.
+ * The comparisons with SQLite's own date functions in one query that {@link DateComparison} cannot translate, for
+ * example because a tuple, a subquery or a conditional expression encloses one side. The calls, the current times and
+ * the stored dates become text in one zone.
  */
 final class NestedCalls {
     private final DateExpressions dates;
     private final MixedDates mixed;
+    private final SqliteCalls calls;
 
-    /** The SQL of each marked call and current time. */
+    /** The SQL of each marked call, current time and selection of a subquery. */
     private final Map<SqlAstNode, Supplier<String>> marked = new IdentityHashMap<>();
 
-    NestedCalls(DateExpressions dates, MixedDates mixed) {
-        this.dates = dates;
-        this.mixed = mixed;
+    NestedCalls(SqliteCalls calls) {
+        this.calls = calls;
+        dates = calls.dates();
+        mixed = calls.mixed();
     }
 
     static boolean yieldsCall(Expression side) {
-        return Operands.resultsOf(side).anyMatch(DateExpressions::isNativeText);
+        return Operands.resultsOf(side).anyMatch(SqliteCalls::isNativeText);
     }
 
-    static boolean yieldsNow(Expression side) {
-        return Operands.resultsOf(side).anyMatch(DateExpressions::isCurrent);
+    /** Returns whether a comparison has a call at any position of its sides. */
+    static boolean hasCall(List<Expression> sides) {
+        return Operands.positionsOf(sides).stream().flatMap(List::stream).anyMatch(NestedCalls::yieldsCall);
+    }
+
+    private static boolean yieldsNow(Expression side) {
+        return Operands.resultsOf(side).anyMatch(SqliteCalls::isCurrent);
     }
 
     /** Returns whether one of a comparison's sides encloses a call or the current time. */
     static boolean isNested(List<Expression> sides) {
         return sides.stream()
-                .filter(side -> !DateExpressions.isNativeText(side) && !DateExpressions.derivesFromNow(side))
+                .filter(side -> !SqliteCalls.isNativeText(side) && !DateExpressions.derivesFromNow(side))
                 .flatMap(side -> Operands.rowsOf(side).stream().flatMap(List::stream))
                 .anyMatch(value -> yieldsCall(value) || yieldsNow(value));
     }
@@ -55,18 +68,67 @@ final class NestedCalls {
     @Nullable String compare(List<Expression> sides, String format) {
         List<Expression> values = valuesOf(sides);
         if (!(isNested(sides) || isIso() || (sides.size() > 2 && isLocalTime(values))) || !markComparisons(sides)) {
-            return new DateComparison(dates, mixed, sides, format).translate();
+            return new DateComparison(dates, mixed, calls, sides, format).translate();
         }
-        if (Operands.positionsOf(sides).size() > 1) {
+        return format.formatted(sidesAsText(sides).toArray());
+    }
+
+    /** Marks a comparison with the rows of a subquery, and returns the SQL of the value, or null if it is unchanged. */
+    @Nullable String compareWithRows(Expression value, SelectStatement query) {
+        List<Expression> sides = List.of(value, query);
+        return markComparisons(sides) ? sidesAsText(sides).get(0) : null;
+    }
+
+    /** Returns the SQL of each side, in which the stored dates beside a call become text. */
+    private List<String> sidesAsText(List<Expression> sides) {
+        List<String> sql = new ArrayList<>();
+        for (Expression side : sides) {
+            if (side instanceof SelectStatement query) {
+                query.getQueryPart().visitQuerySpecs(part -> markSelections(part, sides, query));
+                sql.add(dates.operands().apply(query));
+            } else {
+                List<Expression> row = Operands.rowsOf(side).get(0);
+                sql.add(IntStream.range(0, row.size())
+                        .mapToObj(i -> Objects.requireNonNullElseGet(
+                                storedAsText(row.get(i), i, side, sides), () -> dates.operands().apply(row.get(i))))
+                        .collect(Collectors.joining(",", "(", ")")));
+            }
+        }
+        return sql;
+    }
+
+    private void markSelections(QuerySpec part, List<Expression> sides, SelectStatement side) {
+        List<SqlSelection> selections = part.getSelectClause().getSqlSelections();
+        for (int i = 0; i < selections.size(); i++) {
+            String text = storedAsText(selections.get(i).getExpression(), i, side, sides);
+            if (text != null) {
+                marked.put(selections.get(i), () -> text);
+            }
+        }
+    }
+
+    /** Returns a side's value at a position of its rows as text, or null if the value needs no conversion. */
+    private @Nullable String storedAsText(Expression value, int index, Expression side, List<Expression> sides) {
+        List<List<Expression>> positions = Operands.positionsOf(sides);
+        List<Expression> position = index < positions.size() ? positions.get(index) : List.of();
+        if (position.stream().noneMatch(NestedCalls::yieldsCall)
+                || Operands.resultsOf(value).noneMatch(NestedCalls::mayHaveDriversForm)
+                || (DateExpressions.isTimestamp(Kind.of(value)) && mixed.isGeneratedText(value))) {
             return null;
         }
-        Kind kind = kindOf(values);
-        boolean inUtc = values.stream().anyMatch(NestedCalls::isCurrentTimestamp) && !isLocalTime(values);
-        return format.formatted(sides.stream()
-                .map(side -> Operands.resultsOf(side).anyMatch(NestedCalls::mayHaveDriversForm)
-                        ? dates.text(side, DateExpressions.kindBeside(side, values, kind), inUtc)
-                        : dates.operands().apply(side))
-                .toArray());
+        List<Expression> values = valuesOf(position);
+        int leftRows = Operands.rowsOf(sides.get(0)).size();
+        List<Expression> opposite = valuesOf(
+                side == sides.get(0) ? position.subList(leftRows, position.size()) : position.subList(0, leftRows));
+        boolean inUtc = values.stream().anyMatch(NestedCalls::isCurrentTimestamp)
+                ? !isLocalTime(values)
+                : isOnlyNow(opposite);
+        return dates.text(value, SqliteCalls.kindBeside(value, values, kindOf(values)), inUtc);
+    }
+
+    /** Returns whether each of a side's values is the current timestamp, or a call that reads it in UTC. */
+    private static boolean isOnlyNow(List<Expression> side) {
+        return !side.isEmpty() && side.stream().allMatch(SqliteCalls::mentionsNow);
     }
 
     /** Returns the kind of a comparison's untyped values, or null if they need not be dates. */
@@ -75,21 +137,22 @@ final class NestedCalls {
                 .map(Kind::of)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElse(DateExpressions.kindOfCalls(values));
+                .orElse(SqliteCalls.kindOfCalls(values));
     }
 
     /** Marks the calls and the current times of a condition, and returns whether its other dates must become text. */
-    boolean markComparisons(List<Expression> sides) {
+    private boolean markComparisons(List<Expression> sides) {
         boolean found = false;
         int leftRows = Operands.rowsOf(sides.get(0)).size();
         for (List<Expression> position : Operands.positionsOf(sides)) {
-            if (position.stream().noneMatch(NestedCalls::yieldsCall)
-                    || position.stream().noneMatch(NestedCalls::yieldsNow)) {
+            if (position.stream().noneMatch(NestedCalls::yieldsCall)) {
                 continue;
             }
             List<Expression> left = valuesOf(position.subList(0, leftRows));
             List<Expression> right = valuesOf(position.subList(leftRows, position.size()));
             if (isIso() && (comparesInstantWithNow(left, right) || comparesInstantWithNow(right, left))) {
+ requireOneZone(left, right);
+ requireOneZone(right, left);
                 valuesOf(position).stream()
                         .flatMap(DateExpressions::termsOf)
                         .filter(DateExpressions::derivesFromNow)
@@ -115,12 +178,39 @@ final class NestedCalls {
         return dates.storage().dateClass() == DateStorage.DateClass.ISO;
     }
 
-    /** Returns whether one side's calls all read an instant, and the opposite side has the current time. */
+    /** Returns whether one side has a call that reads an instant, and the opposite side has the current time. */
     private static boolean comparesInstantWithNow(List<Expression> side, List<Expression> opposite) {
-        return opposite.stream().anyMatch(DateExpressions::isCurrent)
-                && side.stream().anyMatch(DateExpressions::readsInstant)
-                && side.stream()
-                        .allMatch(value -> DateExpressions.readsInstant(value) || DateExpressions.isCurrent(value));
+        return opposite.stream().anyMatch(SqliteCalls::isCurrent) && side.stream().anyMatch(SqliteCalls::readsInstant);
+    }
+
+    /**
+     * Rejects a comparison that may need the current time both in UTC and in the local zone. Only {@code iso} can be so
+     * strict, because no query of release 0.5 ran with it.
+     */
+    private void requireOneZone(List<Expression> side, List<Expression> opposite) {
+        if (dates.isInUtc() || !comparesInstantWithNow(side, opposite)) {
+            return;
+        }
+        boolean isLocalNow = opposite.stream()
+                .flatMap(DateExpressions::termsOf)
+                .map(DateExpressions::nameOf)
+                .anyMatch(name -> name.matches("local.*|current_(date|time)"));
+        if (side.stream()
+                .anyMatch(value -> SqliteCalls.readsInstant(value)
+                        ? isLocalNow && SqliteCalls.mayAddOffset(value)
+                        : !SqliteCalls.isCurrent(value) && readsLocalTime(value))) {
+            throw new IllegalArgumentException("Quorlite cannot tell whether the current time is local or in UTC,"
+                    + " because the query compares it with SQLite's date function of an instant, and also with a local"
+                    + " date or an offset; " + SqliteCalls.ADVICE);
+        }
+    }
+
+    private static boolean readsLocalTime(Expression value) {
+        return SqliteCalls.isLocalized(value)
+                || DateExpressions.termsOf(value)
+                        .filter(term -> !(term instanceof SqmParameterInterpretation))
+                        .map(Kind::of)
+                        .anyMatch(kind -> kind == Kind.DATE || kind == Kind.TIME || kind == Kind.TIMESTAMP);
     }
 
     /**
@@ -129,13 +219,13 @@ final class NestedCalls {
      */
     private boolean isLocalTime(List<Expression> values) {
         List<Expression> calls =
-                values.stream().filter(DateExpressions::isNativeText).toList();
+                values.stream().filter(SqliteCalls::isNativeText).toList();
         return values.stream().anyMatch(NestedCalls::isCurrentTimestamp)
-                && values.stream().anyMatch(DateExpressions::mayBeString)
+                && values.stream().anyMatch(SqliteCalls::mayBeString)
                 && (!dates.storage().isNumeric() || dates.storesMillis())
-                && calls.stream().anyMatch(call -> !DateExpressions.mayBeString(call))
+                && calls.stream().anyMatch(call -> !SqliteCalls.mayBeString(call))
                 && calls.stream()
-                        .noneMatch(call -> DateExpressions.mentionsNow(call) || DateExpressions.readsInstant(call))
+                        .noneMatch(call -> SqliteCalls.mentionsNow(call) || SqliteCalls.readsInstant(call))
                 && calls.stream().flatMap(DateExpressions::termsOf).noneMatch(mixed::includes);
     }
 
@@ -154,27 +244,27 @@ final class NestedCalls {
         for (Expression value : own) {
             if (isLocal && isCurrentTimestamp(value)) {
                 marked.put(value, () -> dates.asLocalText(value));
-            } else if (DateExpressions.isCurrent(value)) {
+            } else if (SqliteCalls.isCurrent(value)) {
                 // If both sides have the current date, it is in one zone on both.
                 boolean isUtc = !isOnlyToday(own)
-                        && !opposite.stream().allMatch(DateExpressions::isCurrent)
+                        && !opposite.stream().allMatch(SqliteCalls::isCurrent)
                         && readsUtc(opposite, own, value)
-                        && (opposite.stream().noneMatch(DateExpressions::isCurrent) || readsUtc(own, opposite, value));
-                DateExpressions zone = isUtc ? dates.withUtcText() : dates;
+                        && (opposite.stream().noneMatch(SqliteCalls::isCurrent) || readsUtc(own, opposite, value));
+                SqliteCalls zone = isUtc ? calls.withUtcText() : calls;
                 marked.put(
                         value,
-                        () -> DateExpressions.isNativeText(value)
+                        () -> SqliteCalls.isNativeText(value)
                                 ? zone.nativeCallBeside(value, true, null)
-                                : zone.text(value, Kind.of(value), true));
-            } else if (DateExpressions.isNativeText(value)) {
-                marked.put(value, () -> dates.nativeCallBeside(value, inUtc, today));
+                                : zone.dates().text(value, Kind.of(value), true));
+            } else if (SqliteCalls.isNativeText(value)) {
+                marked.put(value, () -> calls.nativeCallBeside(value, inUtc, today));
             }
         }
     }
 
     private static boolean isOnlyToday(List<Expression> side) {
         return side.stream()
-                .allMatch(value -> DateExpressions.isCurrent(value)
+                .allMatch(value -> SqliteCalls.isCurrent(value)
                         && DateExpressions.termsOf(value).anyMatch(term -> Kind.of(term) == Kind.DATE));
     }
 
@@ -182,15 +272,18 @@ final class NestedCalls {
      * Returns whether one side's calls get their timestamps in UTC, because the comparison has the current timestamp.
      */
     private static boolean convertsToUtc(List<Expression> own, List<Expression> opposite) {
-        return opposite.stream().anyMatch(DateExpressions::mentionsNow)
+        if (Stream.concat(own.stream(), opposite.stream()).noneMatch(SqliteCalls::isCurrent)) {
+            return isOnlyNow(opposite); // any other value may be a local time
+        }
+        return opposite.stream().anyMatch(SqliteCalls::mentionsNow)
                 || own.stream().anyMatch(NestedCalls::isCurrentTimestamp);
     }
 
     /** Returns whether each of one side's values is the current time, or a call that is known to read UTC. */
     private boolean readsUtc(List<Expression> own, List<Expression> opposite, Expression today) {
-        return own.stream().filter(value -> !DateExpressions.isCurrent(value)).allMatch(value -> {
-            String condition = dates.readsUtcDay(List.of(value, today), convertsToUtc(own, opposite));
-            return DateExpressions.ALWAYS.equals(condition)
+        return own.stream().filter(value -> !SqliteCalls.isCurrent(value)).allMatch(value -> {
+            String condition = calls.readsUtcDay(List.of(value, today), convertsToUtc(own, opposite));
+            return SqliteCalls.ALWAYS.equals(condition)
                     || (condition != null && DateExpressions.termsOf(value).anyMatch(mixed::includes));
         });
     }
@@ -201,8 +294,8 @@ final class NestedCalls {
                 || (Kind.of(value) != null && !DateExpressions.derivesFromNow(value));
     }
 
-    /** Returns the SQL of a marked call or current time, or null for any other expression. */
-    @Nullable String translate(Expression value) {
+    /** Returns the SQL of a marked node, or null for any other node. */
+    @Nullable String translate(SqlAstNode value) {
         Supplier<String> sql = marked.get(value);
         return sql == null ? null : sql.get();
     }

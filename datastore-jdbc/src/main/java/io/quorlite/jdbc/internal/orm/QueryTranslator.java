@@ -19,6 +19,7 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.query.sqm.ComparisonOperator;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
+import org.hibernate.sql.ast.spi.SqlSelection;
 import org.hibernate.sql.ast.tree.MutationStatement;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.Statement;
@@ -81,10 +82,14 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     /** The {@linkplain DateColumns#name name} of the date column that receives each assigned value. */
     private final Map<SqlAstNode, String> targets = new IdentityHashMap<>();
 
+    /** The parameter that stands for each row of a {@code VALUES} list, or null. */
+    private @Nullable SqlAstNode standIn;
+
     private final Statement statement;
     private final DateColumns columns;
     private final DateExpressions dates;
     private final MixedDates mixed;
+    private final SqliteCalls sqlite;
     private final NestedCalls calls;
 
     QueryTranslator(SessionFactoryImplementor factory, Statement statement, DateStorage storage, DateColumns columns) {
@@ -100,13 +105,17 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 this::operand,
                 false,
                 mixed::hasMixedTable);
-        calls = new NestedCalls(dates, mixed);
+        sqlite = new SqliteCalls(dates, mixed, columns);
+        calls = new NestedCalls(sqlite);
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
     }
 
     private String operand(SqlAstNode node) {
+        if (node == standIn) {
+            return "column1";
+        }
         operands.add(node);
         return "(" + MARK + (operands.size() - 1) + MARK + ")";
     }
@@ -283,6 +292,16 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     }
 
     @Override
+    public void visitSqlSelection(SqlSelection selection) {
+        String sql = calls.translate(selection);
+        if (sql == null) {
+            super.visitSqlSelection(selection);
+        } else {
+            append(sql);
+        }
+    }
+
+    @Override
     public void visitSqlSelectionExpression(SqlSelectionExpression selected) {
         if (!appendSortKey(selected, selected.getSelection().getExpression())) {
             super.visitSqlSelectionExpression(selected);
@@ -297,8 +316,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         Kind kind = Kind.of(expression);
         String sql = asText(expression);
         if (sql == null) {
-            sql = (besideNow.contains(expression) ? dates.withUtcText() : dates)
-                    .translate(expression, neededKind(expression));
+            SqliteCalls zone = besideNow.contains(expression) ? sqlite.withUtcText() : sqlite;
+            sql = zone.dates().translate(expression, neededKind(expression));
+            sql = sql == null ? zone.translate(expression) : sql;
         }
         if (expression instanceof FunctionExpression call) {
             List<? extends SqlAstNode> arguments = call.getArguments();
@@ -307,7 +327,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 if (call.getFunctionName().equals("nullif")
                         && arguments.get(0) instanceof Expression value
                         && arguments.get(1) instanceof Expression other
-                        && (DateExpressions.isNativeText(value) || DateExpressions.isNativeText(other))
+                        && (SqliteCalls.isNativeText(value) || SqliteCalls.isNativeText(other))
                         && !NestedCalls.isNested(List.of(value, other))) {
                     appendSql("iif(");
                     renderComparison(value, ComparisonOperator.EQUAL, other);
@@ -450,20 +470,26 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitInSubQueryPredicate(InSubQueryPredicate predicate) {
-        prepareSubquery(predicate.getTestExpression(), predicate.getSubQuery());
-        super.visitInSubQueryPredicate(predicate);
+        String value = prepareSubquery(predicate.getTestExpression(), predicate.getSubQuery());
+        if (value == null) {
+            super.visitInSubQueryPredicate(predicate);
+        } else {
+            append(value + (predicate.isNegated() ? " not in " : " in "));
+            predicate.getSubQuery().accept(this);
+        }
     }
 
-    private void prepareSubquery(Expression value, SelectStatement query) {
+    /** Returns the SQL of a value that is compared with a subquery's rows, or null if it needs no conversion. */
+    private @Nullable String prepareSubquery(Expression value, SelectStatement query) {
         markNumber(value);
         matchStrings(List.of(value, query));
-        calls.markComparisons(List.of(value, query));
+        return calls.compareWithRows(value, query);
     }
 
     /** Emulates {@code ALL} and {@code ANY}. The superclass swaps their operands. */
     private String quantified(Expression left, ComparisonOperator operator, SelectStatement query, boolean all) {
-        prepareSubquery(left, query);
-        String value = operand(left);
+        String converted = prepareSubquery(left, query);
+        String value = converted == null ? operand(left) : converted;
         String rows = operand(query).replaceAll("[()]", ""); // a subquery brings its own parentheses
         if (operator == (all ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL)) {
             return value + (all ? " not in " : " in ") + rows;
@@ -491,14 +517,10 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     public void visitInListPredicate(InListPredicate list) {
         List<Expression> sides = Stream.concat(Stream.of(list.getTestExpression()), list.getListExpressions().stream())
                 .toList();
-        if (sides.stream().anyMatch(NestedCalls::yieldsCall) && sides.stream().anyMatch(NestedCalls::yieldsNow)) {
-            String items = String.join(",", Collections.nCopies(sides.size() - 1, "%s"));
-            if (compareDates(sides, (list.isNegated() ? "%s not in (" : "%s in (") + items + ")")) {
-                return;
-            }
+        if (NestedCalls.hasCall(sides) && compareWithList(sides, list.isNegated() ? "%s not in " : "%s in ")) {
+            return;
         }
         prepareSides(sides);
-        calls.markComparisons(sides);
         if (DateExpressions.partsOf(list.getTestExpression()).anyMatch(mixed::includes)
                 && list.getListExpressions().stream().anyMatch(DateExpressions::derivesFromNow)) {
             DateExpressions utc = dates.withUtcText();
@@ -523,6 +545,24 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             list.getListExpressions().forEach(this::markNumber);
         }
         super.visitInListPredicate(list);
+    }
+
+    /** Appends the comparison of the first side with the others, and returns true, if dates need a conversion. */
+    private boolean compareWithList(List<Expression> sides, String format) {
+        List<Expression> items = sides.subList(1, sides.size());
+        if (items.size() < 2 || !items.stream().allMatch(SqmParameterInterpretation.class::isInstance)) {
+            return compareDates(sides, format + "(" + String.join(",", Collections.nCopies(items.size(), "%s")) + ")");
+        }
+        // The SQL of a conversion is long, so all parameters share one.
+        items.forEach(this::markNumber);
+        String rows = items.stream().map(this::operand).collect(Collectors.joining(","));
+        standIn = items.get(0);
+        String sql = calls.compare(sides.subList(0, 2), format + "(select %s from (values " + rows + "))");
+        standIn = null;
+        if (sql != null) {
+            append(sql);
+        }
+        return sql != null;
     }
 
     @Override
