@@ -10,17 +10,24 @@ import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.testing.Full;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import jakarta.persistence.criteria.CriteriaBuilder;
+import jakarta.persistence.criteria.CriteriaQuery;
+import jakarta.persistence.criteria.Root;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
@@ -30,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -217,6 +225,7 @@ class HibernateComparisonFormsTest {
                     "function('date', current_date); r.due",
                     "function('date', 'now', '-1 day'); r.due",
                     "function('date', r.bound); r.due",
+                    "function('date' as LocalDate, r.bound); r.due",
                     "function('date', r.generated); r.due",
                     "function('date', r.bound); function('date', 'now')",
                     "function('datetime', r.bound); function('datetime', 'now', '-1 hour')",
@@ -252,6 +261,102 @@ class HibernateComparisonFormsTest {
                                 .setParameterList("days", list)
                                 .getResultList())
                         .containsExactlyElementsOf(expected);
+            }
+            String tuples =
+                    IntStream.range(0, 200).mapToObj("(:day, %s)"::formatted).collect(Collectors.joining(","));
+            for (String condition : List.of(
+                    "(function('date', due), id) in (" + tuples + ")",
+                    "function('date', due) in ('x'" + ", :day".repeat(200) + ")",
+                    "not (function('date', due) not in ('x', :day" + (", {d '" + day + "'}").repeat(200) + "))",
+                    "due in (function('date', '1999-01-01')" + ", :day".repeat(200) + ")")) {
+                assertThat(idsOf(session, condition, "day", day)).isEqualTo(idsOf(session, "due = :day", "day", day));
+            }
+        }
+    }
+
+    private static List<Integer> idsOf(Session session, String condition, String parameter, Object value) {
+        return session.createQuery("select id from Reading where " + condition + " order by id", Integer.class)
+                .setParameter(parameter, value)
+                .getResultList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+        integer; seen < function('strftime', '%s000', 'now')
+        integer; seen < (select function('strftime', '%s000', 'now'))
+        real; seen < function('strftime', '%J', 'now')
+        text; id < 8 and due >= function('datetime', due)
+        integer; id < 8 and due >= all (select function('datetime', due))
+        real; (seen, id) < (function('strftime', '%J', 'now'), 0)
+        text; id < 8 and bound = function('strftime', '%Y-%m-%d %H:%M:%f', bound)
+        text; id < 8 and (id, due) = (id, function('strftime', '%Y-%m-%d %H:%M:%f', due))
+        integer; id < 8 and function('datetime', generated) in (select max(s.generated) over (order by s.id) from Reading s)
+        """)
+    void keepsConditionsThatRelyOnTheStoredForm(String dateClass, String condition) {
+        createDatabase("America/New_York", dateClass);
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            assertThat(differingRows(session, "id < 8", condition)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"integer", "text", "real", "iso"})
+    void convertsOnlyParametersThatAreDates(String dateClass) {
+        createDatabase("UTC", dateClass);
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            Reading reading = session.find(Reading.class, 8);
+            assertThat(idsOf(session, "function('date', due) < :p", "p", "9999"))
+                    .hasSize(16);
+            assertThat(idsOf(session, "(function('date', due), id) < (:p, 0)", "p", "9999"))
+                    .hasSize(16);
+            assertThat(idsOf(session, "coalesce(function('date', 'x'), 0) = :p", "p", 0))
+                    .hasSize(16);
+            assertThat(idsOf(session, "function('strftime', '%Y-%m-%d', due) = :p", "p", reading.due))
+                    .contains(8);
+            assertThat(idsOf(session, "function('time', due) = :p", "p", LocalTime.MIDNIGHT))
+                    .hasSize(16);
+        }
+    }
+
+    /** The Criteria API requires a result type for each function. */
+    @ParameterizedTest
+    @MethodSource("settings")
+    void treatsACallWithAResultTypeLikeAnyOther(String zone, String dateClass) {
+        createDatabase(zone, dateClass);
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            LocalDate day = session.find(Reading.class, 8).due;
+            for (String column : List.of("bound", "generated", "seen", "due")) {
+                String call = "function('date', %s)".formatted(column);
+                assertThat(differingRows(
+                                session,
+                                call + " = current_date",
+                                "function('date' as LocalDate, %s) = current_date".formatted(column)))
+                        .isEmpty();
+                List<Integer> expected = idsOf(session, call + " = :day", "day", day.toString());
+                Date midnight = new Date(java.sql.Date.valueOf(day).getTime());
+                assertThat(idsOf(
+                                session,
+                                "function('date' as java.util.Date, %s) = :day".formatted(column),
+                                "day",
+                                midnight))
+                        .isEqualTo(expected);
+                for (Object value : List.of(day, java.sql.Date.valueOf(day), midnight)) {
+                    CriteriaBuilder builder = session.getCriteriaBuilder();
+                    CriteriaQuery<Integer> query = builder.createQuery(Integer.class);
+                    Root<Reading> row = query.from(Reading.class);
+                    query.select(row.get("id"))
+                            .where(builder.equal(builder.function("date", value.getClass(), row.get(column)), value));
+                    assertThat(session.createQuery(query).getResultList())
+                            .as("%s, %s", column, value.getClass())
+                            .isNotEmpty()
+                            .isEqualTo(expected);
+                }
             }
         }
     }
@@ -316,10 +421,20 @@ class HibernateComparisonFormsTest {
         assertThat(warningsOf(dateClass, "function('date', seen) = due", "function('date', seen) is null"))
                 .singleElement(STRING)
                 .contains("date()", "UTC", zone, "cast");
-        assertThat(warningsOf(dateClass, "function('date', 'now') = due")).hasSize(1);
+        for (String call : List.of(
+                "function('date', 'NOW')",
+                "function('date')",
+                "function('date' as LocalDate, seen)",
+                "function('date', function('julianday', seen))")) {
+            assertThat(warningsOf(dateClass, call + " = due")).as(call).hasSize(1);
+        }
         assertThat(warningsOf(dateClass, "function('date', generated) = due")).hasSize(dateClass.equals("iso") ? 0 : 1);
         assertThat(warningsOf(dateClass, "function('date', bound) = due")).hasSize(dateClass.equals("real") ? 1 : 0);
-        assertThat(warningsOf(dateClass, "function('date', due) = due", "seen < current_timestamp"))
+        assertThat(warningsOf(
+                        dateClass,
+                        "function('date', due) = due",
+                        "seen < current_timestamp",
+                        "function('strftime', '%s', seen) = '0'"))
                 .isEmpty();
         TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
         assertThat(warningsOf(dateClass, "function('date', seen) = due")).isEmpty();
@@ -335,10 +450,13 @@ class HibernateComparisonFormsTest {
                 Session session = factory.openSession()) {
             for (String column : List.of("seen", "bound")) {
                 assertThat(differingRows(
-                                session, "due = current_date", "cast(%s as LocalDate) = current_date".formatted(column)))
+                                session,
+                                "due = current_date",
+                                "cast(%s as LocalDate) = current_date".formatted(column)))
                         .isEmpty();
                 assertThat(session.createQuery(
-                                        "select id from Reading where cast(%s as LocalDateTime) < :now".formatted(column),
+                                        "select id from Reading where cast(%s as LocalDateTime) < :now"
+                                                .formatted(column),
                                         Integer.class)
                                 .setParameter("now", LocalDateTime.now(ZoneId.of(zone)))
                                 .getResultList())

@@ -122,11 +122,12 @@ final class DateColumns {
         if (!DateExpressions.recognizesUtcText(storage) || !(withText.contains(name) || isEmpty(name))) {
             return false;
         }
-            warnOnce(name,
-                    "column " + name + " gets the current time as text in UTC unless it has dates in date_class="
-                            + storage.dateClass()
-                            + ". A local date or time then reads it unconverted, and queries may be slow or wrong;"
-                            + " use date_class=iso as docs/guides/spring.md describes");
+        warnOnce(
+                name,
+                "column " + name + " gets the current time as text in UTC unless it has dates in date_class="
+                        + storage.dateClass()
+                        + ". A local date or time then reads it unconverted, and queries may be slow or wrong;"
+                        + " use date_class=iso as docs/guides/spring.md describes");
         return true;
     }
 

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param format the comparison's SQL, with {@code %s} for each side
  */
-record DateComparison(DateExpressions dates, MixedDates mixed, SqliteCalls calls, List<Expression> sides, String format) {
+record DateComparison(
+        DateExpressions dates, MixedDates mixed, SqliteCalls calls, List<Expression> sides, String format) {
 
     /** Returns the SQL, or null if the sides need no conversion. */
     @Nullable String translate() {

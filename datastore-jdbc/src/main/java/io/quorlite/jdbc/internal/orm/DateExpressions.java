@@ -52,9 +52,12 @@ record DateExpressions(
         TIMESTAMP,
         INSTANT;
 
-        /** Returns the kind of an expression, or null if it is neither a date nor a time. */
+        /**
+         * Returns the kind of an expression, or null if it is neither a date nor a time. One of SQLite's own date
+         * functions returns a string, whichever type the query declares.
+         */
         static @Nullable Kind of(SqlAstNode node) {
-            return of(typeOf(node));
+            return SqliteCalls.isNativeText(node) ? null : of(typeOf(node));
         }
 
         static @Nullable Kind of(int sqlType) {

@@ -4,20 +4,20 @@ import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.hibernate.sql.ast.spi.SqlSelection;
-import org.hibernate.sql.ast.tree.select.QuerySpec;
-import org.hibernate.sql.ast.tree.select.SelectStatement;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
+import org.hibernate.sql.ast.spi.SqlSelection;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.Literal;
+import org.hibernate.sql.ast.tree.select.QuerySpec;
+import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +43,9 @@ final class NestedCalls {
         return Operands.resultsOf(side).anyMatch(SqliteCalls::isNativeText);
     }
 
-    /** Returns whether a comparison has a call at any position of its sides. */
-    static boolean hasCall(List<Expression> sides) {
-        return Operands.positionsOf(sides).stream().flatMap(List::stream).anyMatch(NestedCalls::yieldsCall);
+    /** Returns whether a side of a comparison has a call at any position of its rows. */
+    static boolean hasCall(Expression side) {
+        return Operands.rowsOf(side).stream().flatMap(List::stream).anyMatch(NestedCalls::yieldsCall);
     }
 
     private static boolean yieldsNow(Expression side) {
@@ -70,16 +70,18 @@ final class NestedCalls {
         if (!(isNested(sides) || isIso() || (sides.size() > 2 && isLocalTime(values))) || !markComparisons(sides)) {
             return new DateComparison(dates, mixed, calls, sides, format).translate();
         }
-        return format.formatted(sidesAsText(sides).toArray());
+        // A select list takes a tuple's items without parentheses.
+        return format.replaceAll("(?<!select )%s", "(%s)")
+                .formatted(sidesAsText(sides).toArray());
     }
 
     /** Marks a comparison with the rows of a subquery, and returns the SQL of the value, or null if it is unchanged. */
     @Nullable String compareWithRows(Expression value, SelectStatement query) {
         List<Expression> sides = List.of(value, query);
-        return markComparisons(sides) ? sidesAsText(sides).get(0) : null;
+        return markComparisons(sides) ? "(" + sidesAsText(sides).get(0) + ")" : null;
     }
 
-    /** Returns the SQL of each side, in which the stored dates beside a call become text. */
+    /** Returns the comma-separated values of each side, in which the stored dates beside a call become text. */
     private List<String> sidesAsText(List<Expression> sides) {
         List<String> sql = new ArrayList<>();
         for (Expression side : sides) {
@@ -90,8 +92,9 @@ final class NestedCalls {
                 List<Expression> row = Operands.rowsOf(side).get(0);
                 sql.add(IntStream.range(0, row.size())
                         .mapToObj(i -> Objects.requireNonNullElseGet(
-                                storedAsText(row.get(i), i, side, sides), () -> dates.operands().apply(row.get(i))))
-                        .collect(Collectors.joining(",", "(", ")")));
+                                storedAsText(row.get(i), i, side, sides),
+                                () -> dates.operands().apply(row.get(i))))
+                        .collect(Collectors.joining(",")));
             }
         }
         return sql;
@@ -120,10 +123,9 @@ final class NestedCalls {
         int leftRows = Operands.rowsOf(sides.get(0)).size();
         List<Expression> opposite = valuesOf(
                 side == sides.get(0) ? position.subList(leftRows, position.size()) : position.subList(0, leftRows));
-        boolean inUtc = values.stream().anyMatch(NestedCalls::isCurrentTimestamp)
-                ? !isLocalTime(values)
-                : isOnlyNow(opposite);
-        return dates.text(value, SqliteCalls.kindBeside(value, values, kindOf(values)), inUtc);
+        boolean inUtc =
+                values.stream().anyMatch(NestedCalls::isCurrentTimestamp) ? !isLocalTime(values) : isOnlyNow(opposite);
+        return calls.asText(value, values, kindOf(values), inUtc);
     }
 
     /** Returns whether each of a side's values is the current timestamp, or a call that reads it in UTC. */
@@ -151,8 +153,8 @@ final class NestedCalls {
             List<Expression> left = valuesOf(position.subList(0, leftRows));
             List<Expression> right = valuesOf(position.subList(leftRows, position.size()));
             if (isIso() && (comparesInstantWithNow(left, right) || comparesInstantWithNow(right, left))) {
- requireOneZone(left, right);
- requireOneZone(right, left);
+                requireOneZone(left, right);
+                requireOneZone(right, left);
                 valuesOf(position).stream()
                         .flatMap(DateExpressions::termsOf)
                         .filter(DateExpressions::derivesFromNow)
@@ -180,7 +182,8 @@ final class NestedCalls {
 
     /** Returns whether one side has a call that reads an instant, and the opposite side has the current time. */
     private static boolean comparesInstantWithNow(List<Expression> side, List<Expression> opposite) {
-        return opposite.stream().anyMatch(SqliteCalls::isCurrent) && side.stream().anyMatch(SqliteCalls::readsInstant);
+        return opposite.stream().anyMatch(SqliteCalls::isCurrent)
+                && side.stream().anyMatch(SqliteCalls::readsInstant);
     }
 
     /**
@@ -224,8 +227,7 @@ final class NestedCalls {
                 && values.stream().anyMatch(SqliteCalls::mayBeString)
                 && (!dates.storage().isNumeric() || dates.storesMillis())
                 && calls.stream().anyMatch(call -> !SqliteCalls.mayBeString(call))
-                && calls.stream()
-                        .noneMatch(call -> SqliteCalls.mentionsNow(call) || SqliteCalls.readsInstant(call))
+                && calls.stream().noneMatch(call -> SqliteCalls.mentionsNow(call) || SqliteCalls.readsInstant(call))
                 && calls.stream().flatMap(DateExpressions::termsOf).noneMatch(mixed::includes);
     }
 

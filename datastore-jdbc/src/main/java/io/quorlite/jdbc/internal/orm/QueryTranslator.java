@@ -82,15 +82,13 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     /** The {@linkplain DateColumns#name name} of the date column that receives each assigned value. */
     private final Map<SqlAstNode, String> targets = new IdentityHashMap<>();
 
-    /** The parameter that stands for each row of a {@code VALUES} list, or null. */
-    private @Nullable SqlAstNode standIn;
-
     private final Statement statement;
     private final DateColumns columns;
     private final DateExpressions dates;
     private final MixedDates mixed;
     private final SqliteCalls sqlite;
     private final NestedCalls calls;
+    private final CallLists lists;
 
     QueryTranslator(SessionFactoryImplementor factory, Statement statement, DateStorage storage, DateColumns columns) {
         super(factory, statement);
@@ -107,14 +105,16 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 mixed::hasMixedTable);
         sqlite = new SqliteCalls(dates, mixed, columns);
         calls = new NestedCalls(sqlite);
+        lists = new CallLists(dates, calls);
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
     }
 
     private String operand(SqlAstNode node) {
-        if (node == standIn) {
-            return "column1";
+        String column = lists.columnOf(node);
+        if (column != null) {
+            return column;
         }
         operands.add(node);
         return "(" + MARK + (operands.size() - 1) + MARK + ")";
@@ -517,10 +517,13 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     public void visitInListPredicate(InListPredicate list) {
         List<Expression> sides = Stream.concat(Stream.of(list.getTestExpression()), list.getListExpressions().stream())
                 .toList();
-        if (NestedCalls.hasCall(sides) && compareWithList(sides, list.isNegated() ? "%s not in " : "%s in ")) {
-            return;
-        }
         prepareSides(sides);
+        if (sides.stream().anyMatch(NestedCalls::hasCall)) {
+            sides.stream().filter(SqmParameterInterpretation.class::isInstance).forEach(this::markNumber);
+            if (lists.append(list, sides, this::append)) {
+                return;
+            }
+        }
         if (DateExpressions.partsOf(list.getTestExpression()).anyMatch(mixed::includes)
                 && list.getListExpressions().stream().anyMatch(DateExpressions::derivesFromNow)) {
             DateExpressions utc = dates.withUtcText();
@@ -545,24 +548,6 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             list.getListExpressions().forEach(this::markNumber);
         }
         super.visitInListPredicate(list);
-    }
-
-    /** Appends the comparison of the first side with the others, and returns true, if dates need a conversion. */
-    private boolean compareWithList(List<Expression> sides, String format) {
-        List<Expression> items = sides.subList(1, sides.size());
-        if (items.size() < 2 || !items.stream().allMatch(SqmParameterInterpretation.class::isInstance)) {
-            return compareDates(sides, format + "(" + String.join(",", Collections.nCopies(items.size(), "%s")) + ")");
-        }
-        // The SQL of a conversion is long, so all parameters share one.
-        items.forEach(this::markNumber);
-        String rows = items.stream().map(this::operand).collect(Collectors.joining(","));
-        standIn = items.get(0);
-        String sql = calls.compare(sides.subList(0, 2), format + "(select %s from (values " + rows + "))");
-        standIn = null;
-        if (sql != null) {
-            append(sql);
-        }
-        return sql != null;
     }
 
     @Override

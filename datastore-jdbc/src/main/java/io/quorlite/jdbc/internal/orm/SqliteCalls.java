@@ -7,10 +7,13 @@ import static io.quorlite.jdbc.internal.orm.DateExpressions.isTimestamp;
 import static io.quorlite.jdbc.internal.orm.DateExpressions.nameOf;
 import static io.quorlite.jdbc.internal.orm.DateExpressions.recognizesUtcText;
 import static io.quorlite.jdbc.internal.orm.DateExpressions.termsOf;
+import static io.quorlite.jdbc.internal.orm.DateExpressions.typeOf;
 
 import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import io.quorlite.jdbc.internal.value.DateStorage;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +23,8 @@ import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.Format;
 import org.hibernate.sql.ast.tree.expression.FunctionExpression;
 import org.hibernate.sql.ast.tree.expression.Literal;
+import org.hibernate.sql.ast.tree.expression.Over;
+import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +49,11 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     private static final Pattern WHOLE_DAYS =
             Pattern.compile("(?i).* (day|month|year)s?|start of .*|weekday .*|subsec.*|floor|ceiling|auto");
 
+    private static final Set<String> TEXT_FUNCTIONS = Set.of("date", "time", "datetime", "strftime");
+
+    /** The formats with which {@code strftime} returns an epoch or a Julian day. */
+    private static final String NUMBER_FORMAT = ".*%[sJ].*";
+
     /** Returns the translation for a row that SQLite reads in UTC. */
     SqliteCalls withUtcText() {
         return new SqliteCalls(dates.withUtcText(), mixed, columns);
@@ -63,14 +73,14 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
         return argumentsOfCall(node)
                 .skip(nameOf(node).equals("strftime") ? 2 : 1)
                 .anyMatch(modifier -> !(modifier instanceof Literal literal
-                        && WHOLE_DAYS.matcher(String.valueOf(literal.getLiteralValue())).matches()));
+                        && WHOLE_DAYS
+                                .matcher(String.valueOf(literal.getLiteralValue()))
+                                .matches()));
     }
 
     /** Returns whether an expression calls one of SQLite's own date functions that return text. */
     static boolean isNativeText(SqlAstNode node) {
-        return Kind.of(node) == null
-                && nameOf(node).matches("date|time|datetime|strftime")
-                && !((FunctionExpression) node).getArguments().isEmpty()
+        return TEXT_FUNCTIONS.contains(nameOf(node))
                 && ((FunctionExpression) node).getArguments().stream().noneMatch(Format.class::isInstance);
     }
 
@@ -89,8 +99,9 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
      * {@code 'localtime'}.
      */
     static boolean readsInstant(SqlAstNode node) {
-        return argumentsOfCall(node)
-                        .anyMatch(argument -> Kind.of(argument) == Kind.INSTANT || isLiteral(argument, "now"))
+        return (argumentsOfCall(node)
+                                .anyMatch(argument -> Kind.of(argument) == Kind.INSTANT || isLiteral(argument, "now"))
+                        || impliesNow(node))
                 && !isLocalized(node);
     }
 
@@ -103,9 +114,28 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     /** Returns whether an expression or a native call has the current timestamp, which is in UTC for SQLite. */
     static boolean mentionsNow(SqlAstNode node) {
         if (isNativeText(node)) {
-            return argumentsOfCall(node).anyMatch(SqliteCalls::mentionsNow) && !isLocalized(node);
+            return impliesNow(node) || (argumentsOfCall(node).anyMatch(SqliteCalls::mentionsNow) && !isLocalized(node));
         }
         return isLiteral(node, "now") || (derivesFromNow(node) && isTimestamp(Kind.of(node)));
+    }
+
+    /** Returns whether an expression is a call without a time value, which SQLite takes for {@code 'now'}. */
+    private static boolean impliesNow(SqlAstNode node) {
+        return isNativeText(node)
+                && argumentsOfCall(node).count() == (nameOf(node).equals("strftime") ? 1 : 0);
+    }
+
+    /** Returns the format of a call of {@code strftime}, or null if the format is not a literal. */
+    private static @Nullable String formatOf(SqlAstNode call) {
+        return argumentsOfCall(call).findFirst().orElse(null) instanceof Literal format
+                ? String.valueOf(format.getLiteralValue())
+                : null;
+    }
+
+    /** Returns whether an expression is a call of {@code strftime} whose format has a pattern, or is unknown. */
+    private static boolean mayFormat(SqlAstNode node, String pattern) {
+        String format = formatOf(node);
+        return isNativeText(node) && nameOf(node).equals("strftime") && (format == null || format.matches(pattern));
     }
 
     static boolean isLocalized(SqlAstNode call) {
@@ -113,7 +143,7 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     }
 
     private static boolean isLiteral(SqlAstNode node, String text) {
-        return node instanceof Literal literal && text.equals(literal.getLiteralValue());
+        return node instanceof Literal literal && text.equalsIgnoreCase(String.valueOf(literal.getLiteralValue()));
     }
 
     private static Stream<? extends SqlAstNode> argumentsOfCall(SqlAstNode node) {
@@ -174,26 +204,78 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     Stream<String> besideNativeText(List<Expression> sides) {
         boolean inUtc = dates.utcText() || sides.stream().anyMatch(SqliteCalls::mentionsNow);
         Kind untyped = kindOfCalls(sides);
+        List<Expression> known = sides.stream()
+                .filter(side -> !(side instanceof SqmParameterInterpretation))
+                .toList();
         return sides.stream().map(side -> {
             if (isNativeText(side) && hasDateArgument((FunctionExpression) side)) {
                 return nativeCall((FunctionExpression) side, inUtc);
             }
-            return dates.text(
-                    side,
-                    side instanceof SqmParameterInterpretation ? kindBeside(side, sides, untyped) : Kind.of(side),
-                    inUtc);
+            return asText(side, known, side instanceof SqmParameterInterpretation ? untyped : null, inUtc);
         });
     }
 
     /**
-     * Returns the kind of the first call's result, which Hibernate does not know, or null if no call returns a date.
+     * Returns a value in the form of the calls' results.
+     *
+     * @param values the values of the comparison, including the calls; parameters may be omitted
+     * @param untyped the kind of the value if Hibernate does not know its type
      */
+    String asText(Expression value, List<Expression> values, @Nullable Kind untyped, boolean inUtc) {
+        String stored = dates.operands().apply(value);
+        if ((!derivesFromNow(value) && values.stream().anyMatch(this::mayReturnDriversForm))
+                || (value instanceof Over<?> window
+                        && termsOf(window.getExpression()).anyMatch(mixed::includes))) {
+            return stored;
+        }
+        boolean hasNumber = values.stream()
+                .anyMatch(other -> SqlTypes.isNumericType(typeOf(other))
+                        || (other instanceof Literal literal && literal.getLiteralValue() instanceof Number));
+        Kind kind = kindBeside(value, values, hasNumber ? null : untyped);
+        String text = dates.text(value, kind, inUtc);
+        if (Kind.of(value) == null && untyped != null && dates.storage().dateClass() == DateStorage.DateClass.TEXT) {
+            // SQLite would take a shorter string, such as a year, for a Julian day.
+            return "iif(length(%s)=%s,%s,%1$s)"
+                    .formatted(stored, DateStorage.DEFAULT.pattern().length(), text);
+        }
+        // As text, a date sorts before its midnight, so both get the calls' form.
+        List<Kind> results = values.stream()
+                .map(SqliteCalls::kindOfCall)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        if (results.equals(List.of(Kind.DATE)) && kind != null && value instanceof SqmParameterInterpretation) {
+            return "replace(" + text + ",' 00:00:00','')";
+        }
+        return results.equals(List.of(Kind.TIMESTAMP))
+                        && kind == Kind.DATE
+                        && !derivesFromNow(value)
+                        && recognizesUtcText(dates.storage())
+                ? "coalesce(datetime(%s),%s)".formatted(text, stored)
+                : text;
+    }
+
+    /** Returns whether a call may format a date as the driver stores it, as applications did with release 0.5. */
+    private boolean mayReturnDriversForm(Expression call) {
+        return mayFormat(call, dates.storage().isNumeric() ? NUMBER_FORMAT : NUMBER_FORMAT + "|.*(%f|\\.\\d+)");
+    }
+
+    /** Returns the kind of the first call's result, or null if no call returns a date or a time. */
     static @Nullable Kind kindOfCalls(List<Expression> values) {
         return values.stream()
-                .filter(value -> nameOf(value).matches("date|datetime"))
-                .map(call -> nameOf(call).equals("date") ? Kind.DATE : Kind.TIMESTAMP)
+                .map(SqliteCalls::kindOfCall)
+                .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    private static @Nullable Kind kindOfCall(Expression call) {
+        return switch (nameOf(call).equals("strftime") ? String.valueOf(formatOf(call)) : nameOf(call)) {
+            case "date", "%F", "%Y-%m-%d" -> Kind.DATE;
+            case "time", "%T", "%H:%M:%S" -> Kind.TIME;
+            case "datetime", "%F %T", "%Y-%m-%d %H:%M:%S" -> Kind.TIMESTAMP;
+            default -> null;
+        };
     }
 
     /**
@@ -203,7 +285,7 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
      *
      * @param untyped the kind of a value whose type Hibernate does not know
      */
-    static @Nullable Kind kindBeside(Expression value, List<Expression> others, @Nullable Kind untyped) {
+    private static @Nullable Kind kindBeside(Expression value, List<Expression> others, @Nullable Kind untyped) {
         Kind kind = Kind.of(value) == null ? untyped : Kind.of(value);
         return kind == Kind.TIMESTAMP
                         && value instanceof SqmParameterInterpretation
@@ -228,7 +310,8 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
         String isUtc = today == null ? null : readsUtcDay(List.of(call, today), inUtc);
         return isUtc == null
                 ? sql
-                : "%s,iif(%s,%s,0)||' days')".formatted(sql.substring(0, sql.length() - 1), isUtc, dates.daysAheadOfUtc());
+                : "%s,iif(%s,%s,0)||' days')"
+                        .formatted(sql.substring(0, sql.length() - 1), isUtc, dates.daysAheadOfUtc());
     }
 
     /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
@@ -250,16 +333,28 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     }
 
     private void warnIfInUtc(SqlAstNode call) {
-        if (!isLocalized(call) && argumentsOfCall(call).anyMatch(this::mayBeReadInUtc) && !dates.isInUtc()) {
+        boolean returnsUtc = (impliesNow(call)
+                        || argumentsOfCall(call)
+                                .flatMap(DateExpressions::termsOf)
+                                .anyMatch(this::mayBeReadInUtc))
+                && !isLocalized(call)
+                && !(formatOf(call) != null && mayFormat(call, NUMBER_FORMAT));
+        if (returnsUtc && !dates.isInUtc()) {
             columns.warnOnce(
                     "functions",
                     "a query calls SQLite's " + nameOf(call) + "() on a time that SQLite reads in UTC, so the result"
-                            + " may not match a local date or time in " + dates.localZone() + "; " + ADVICE);
+                            + " may not match a local date or time in " + dates.localZone() + "; " + ADVICE
+                            + ", and date_class=iso");
         }
     }
 
     private boolean mayBeReadInUtc(SqlAstNode source) {
-        return mentionsNow(source)
-                || (isTimestamp(Kind.of(source)) && (ALWAYS.equals(isReadInUtc(source, false)) || mixed.includes(source)));
+        if (derivesFromNow(source)) {
+            return isTimestamp(Kind.of(source))
+                    && (Kind.of(source) == Kind.INSTANT || recognizesUtcText(dates.storage()));
+        }
+        return isLiteral(source, "now")
+                || (isTimestamp(Kind.of(source))
+                        && (ALWAYS.equals(isReadInUtc(source, false)) || mixed.includes(source)));
     }
 }
