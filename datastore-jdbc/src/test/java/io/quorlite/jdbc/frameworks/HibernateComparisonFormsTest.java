@@ -100,7 +100,8 @@ class HibernateComparisonFormsTest {
                 .put(
                         "hibernate.connection.datasource",
                         new QuorliteDataSource(
-                                new PlainSessionSource(temp.resolve("app.db")), Map.of("date_class", dateClass)));
+                                new PlainSessionSource(temp.resolve("app.db")),
+                                Map.of(dateClass.equals("seconds") ? "date_precision" : "date_class", dateClass)));
         return configuration.buildSessionFactory();
     }
 
@@ -319,6 +320,58 @@ class HibernateComparisonFormsTest {
                     .contains(8);
             assertThat(idsOf(session, "function('time', due) = :p", "p", LocalTime.MIDNIGHT))
                     .hasSize(16);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("settings")
+    void computesWithACallInTheZoneOfItsArgument(String zone, String dateClass) {
+        createDatabase(zone, dateClass);
+
+        try (SessionFactory factory = factory(dateClass);
+                Session session = factory.openSession()) {
+            for (String call : List.of("Instant, seen", "LocalDateTime, bound", "LocalDateTime, generated")) {
+                String column = call.replaceAll(".* ", "");
+                for (String form : List.of("%s + 8 hour < current_timestamp", "(current_timestamp - %s) by hour > 8")) {
+                    if (dateClass.equals("real") && column.equals("bound") && form.startsWith("%s")) {
+                        continue; // the dialect warns that SQLite reads a Julian day in UTC
+                    }
+                    String condition = form.formatted("function('datetime' as " + call + ")");
+                    assertThat(differingRows(session, form.formatted(column), condition))
+                            .as(condition)
+                            .isEmpty();
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"integer", "text", "real", "iso"})
+    void findsADateThatACallHasAssigned(String dateClass) {
+        createDatabase("UTC", dateClass);
+
+        try (SessionFactory factory = factory(dateClass)) {
+            factory.inTransaction(session -> {
+                session.createMutationQuery("update Reading set due = function('date' as LocalDate, '2020-01-31')")
+                        .executeUpdate();
+                assertThat(idsOf(session, "due = :day", "day", LocalDate.of(2020, 1, 31)))
+                        .hasSize(16);
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Etc/GMT+12", "Etc/GMT-12"})
+    void readsSecondsWithAndWithoutTheModifier(String zone) {
+        createDatabase(zone, "seconds");
+
+        try (SessionFactory factory = factory("seconds");
+                Session session = factory.openSession()) {
+            assertThat(differingRows(session, "id >= 0", "function('date', due) = due"))
+                    .isEmpty();
+            assertThat(differingRows(
+                            session, "id >= 0", "function('datetime', seen) = function('datetime', seen, 'unixepoch')"))
+                    .isEmpty();
         }
     }
 

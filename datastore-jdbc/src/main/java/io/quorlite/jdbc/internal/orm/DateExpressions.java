@@ -57,7 +57,12 @@ record DateExpressions(
          * functions returns a string, whichever type the query declares.
          */
         static @Nullable Kind of(SqlAstNode node) {
-            return SqliteCalls.isNativeText(node) ? null : of(typeOf(node));
+            return SqliteCalls.isNativeText(node) ? null : declared(node);
+        }
+
+        /** Returns the kind of an expression's type, as which arithmetic, a field or a cast reads its value. */
+        static @Nullable Kind declared(SqlAstNode node) {
+            return of(typeOf(node));
         }
 
         static @Nullable Kind of(int sqlType) {
@@ -98,7 +103,7 @@ record DateExpressions(
         List<SqlAstNode> parts =
                 sides.stream().flatMap(DateExpressions::partsOf).toList();
         boolean isLocal = parts.stream()
-                .anyMatch(part -> Kind.of(part) == Kind.DATE
+                .anyMatch(part -> Kind.declared(part) == Kind.DATE
                         || part instanceof SqmParameterInterpretation
                         || part instanceof Literal);
         return isLocal
@@ -112,7 +117,7 @@ record DateExpressions(
     static Stream<SqlAstNode> partsOf(SqlAstNode node) {
         List<? extends SqlAstNode> arguments =
                 node instanceof FunctionExpression call ? call.getArguments() : List.of();
-        return Kind.of(node) == null
+        return Kind.declared(node) == null
                 ? Stream.empty()
                 : Stream.concat(Stream.of(node), arguments.stream().flatMap(DateExpressions::partsOf));
     }
@@ -275,7 +280,7 @@ record DateExpressions(
         return switch (name) {
             case "extract" -> {
                 SqlAstNode source = argument(call, 1);
-                Kind type = Kind.of(source);
+                Kind type = Kind.declared(source);
                 if (!unitOf(call).equals("EPOCH")) {
                     yield DateSql.extract(unitOf(call), local(source));
                 }
@@ -293,7 +298,7 @@ record DateExpressions(
                                 .getArguments().stream().map(this::string).collect(Collectors.joining("||", "(", ")"))
                         : null;
             case "timestampdiff" -> {
-                ZoneId zone = zone(Kind.of(argument(call, isNow(argument(call, 1)) ? 2 : 1)));
+                ZoneId zone = zone(Kind.declared(argument(call, isNow(argument(call, 1)) ? 2 : 1)));
                 DateExpressions ends = comparing(List.of(argument(call, 1), argument(call, 2)));
                 yield DateSql.between(
                         unitOf(call), ends.millis(argument(call, 1), zone), ends.millis(argument(call, 2), zone));
@@ -355,12 +360,12 @@ record DateExpressions(
 
     /** Returns the time from which an expression's fields are taken. Beside the current time, they share its zone. */
     private String local(SqlAstNode node) {
-        return millis(node, utcText && isTimestamp(Kind.of(node)) ? localZone : zone(Kind.of(node)));
+        return millis(node, utcText && isTimestamp(Kind.declared(node)) ? localZone : zone(Kind.declared(node)));
     }
 
     /** Returns the milliseconds since 1970 of an expression's local time in a zone. */
     private String millis(SqlAstNode node, ZoneId zone) {
-        Kind kind = Kind.of(node);
+        Kind kind = Kind.declared(node);
         String name = nameOf(node);
         ZoneId own = isNow(node) ? zone : zone(kind); // avoids a local time that occurs twice
         String millis;
@@ -393,7 +398,13 @@ record DateExpressions(
         String text = DateSql.shift(cut(kind, DateSql.parse(value)), textZone(kind), zone);
         if (utcText && kind == Kind.TIMESTAMP) {
             String utc = DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone);
-            text = storage.isNumeric() ? utc : "iif(" + isForeignText(value) + "," + utc + "," + text + ")";
+            // A call's text is in the zone of its argument.
+            SqlAstNode source = SqliteCalls.localSourceOf(node);
+            if (source != null && (!storage.isNumeric() || storesMillis())) {
+                text = "iif(" + isForeignText(operands.apply(source)) + "," + utc + "," + text + ")";
+            } else {
+                text = storage.isNumeric() ? utc : "iif(" + isForeignText(value) + "," + utc + "," + text + ")";
+            }
         } else if (utcText && kind == Kind.DATE) {
             String day = cut(kind, DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone(kind)));
             text = "iif(%s,%s,%s)".formatted(isGeneratedDate(value), DateSql.shift(day, zone(kind), zone), text);

@@ -157,7 +157,10 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 : targets.get(target);
         if (column != null) {
             targets.put(value, column);
-            if (!MixedDates.isCase(value) && mixed.includes(value)) {
+            boolean isCall = value instanceof Expression result
+                    && NestedCalls.yieldsCall(result)
+                    && DateExpressions.recognizesUtcText(dates.storage());
+            if (isCall || (!MixedDates.isCase(value) && mixed.includes(value))) {
                 discardPlansIf(columns.addMixed(column));
             }
             if (!DateExpressions.derivesFromNow(value)) {

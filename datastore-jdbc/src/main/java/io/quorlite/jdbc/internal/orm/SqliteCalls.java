@@ -138,6 +138,14 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
         return isNativeText(node) && nameOf(node).equals("strftime") && (format == null || format.matches(pattern));
     }
 
+    /** Returns the stored local timestamp that a call reads, or null for any other expression. */
+    static @Nullable SqlAstNode localSourceOf(SqlAstNode call) {
+        return argumentsOfCall(call)
+                .filter(argument -> Kind.of(argument) == Kind.TIMESTAMP && !derivesFromNow(argument))
+                .findFirst()
+                .orElse(null);
+    }
+
     static boolean isLocalized(SqlAstNode call) {
         return argumentsOfCall(call).anyMatch(argument -> isLiteral(argument, "localtime"));
     }
@@ -317,8 +325,16 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
     private String nativeCall(FunctionExpression call, boolean besideNow) {
         warnIfInUtc(call);
-        boolean inUtc = besideNow || call.getFunctionName().matches("julianday|unixepoch");
-        boolean converts = dates.storage().isNumeric() ? dates.storesMillis() : inUtc;
+        // SQLite reads seconds only with a modifier, and then in UTC.
+        boolean hasBareSeconds = dates.storage().dateClass() == DateStorage.DateClass.INTEGER
+                && !dates.storesMillis()
+                && call.getArguments().stream()
+                        .allMatch(argument -> Kind.of(argument) != null
+                                || (argument instanceof Literal
+                                        && !isLiteral(argument, "unixepoch")
+                                        && !isLiteral(argument, "auto")));
+        boolean inUtc = besideNow || hasBareSeconds || call.getFunctionName().matches("julianday|unixepoch");
+        boolean converts = dates.storage().isNumeric() ? dates.storesMillis() || hasBareSeconds : inUtc;
         boolean convertsDates = isNativeText(call)
                 && call.getArguments().stream()
                         .noneMatch(argument -> argument instanceof Literal literal
@@ -354,6 +370,7 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
                     && (Kind.of(source) == Kind.INSTANT || recognizesUtcText(dates.storage()));
         }
         return isLiteral(source, "now")
+                || (Kind.of(source) == Kind.TIME && dates.storage().dateClass() == DateStorage.DateClass.REAL)
                 || (isTimestamp(Kind.of(source))
                         && (ALWAYS.equals(isReadInUtc(source, false)) || mixed.includes(source)));
     }
