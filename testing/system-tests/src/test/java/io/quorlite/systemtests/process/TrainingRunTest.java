@@ -3,11 +3,14 @@ package io.quorlite.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.CommandResult;
+import io.quorlite.faults.RunningCommand;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.RealTime;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,16 +21,23 @@ import org.junit.jupiter.api.io.TempDir;
 @Full
 @RealTime
 class TrainingRunTest {
+    private static final long COMMAND_SECONDS = 180;
+
     @TempDir
     Path folder;
 
     @Test
-    void trainingRunCompletes() throws Exception {
-        CommandResult rehearsal =
-                CommandResult.run(Launcher.path(), folder, "warm-up", "--rehearse", folder.toString());
+    void trainingRunCompletesWithoutTheUsersSettings() throws Exception {
+        Path backups = Files.createDirectory(folder.resolve("backups"));
+        Map<String, String> environment = Map.of("NODE_AGENT_BACKUP_CONTINUOUS_TARGET", backups.toString());
+
+        CommandResult rehearsal = RunningCommand.start(
+                        Launcher.path(), folder, environment, "warm-up", "--rehearse", folder.toString())
+                .await(COMMAND_SECONDS);
 
         assertThat(rehearsal.exitCode()).as(rehearsal.all()).isZero();
         assertThat(rehearsal.all()).contains("changes the role of newcomer to voter", "node alone is stopping");
+        assertThat(backups).isEmptyDirectory();
     }
 
     /** Building the archive runs the same training with more rounds, and fails if the training fails. */
