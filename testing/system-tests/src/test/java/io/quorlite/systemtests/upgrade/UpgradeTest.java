@@ -2,6 +2,7 @@ package io.quorlite.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
@@ -15,6 +16,8 @@ import io.quorlite.testing.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Upgrade and rollback of a node's binary. Both binaries are copies of this build in separate directories. */
@@ -44,6 +47,39 @@ class UpgradeTest {
             CommandResult back = typed(node, next, "upgrade", "rollback");
             assertThat(back.exitCode()).as(back.all()).isZero();
             assertThat(node.runs(Launcher.path())).isTrue();
+        }
+    }
+
+    /** The lock names its holder by an index into the members, which a join, a rejoin or a removal shifts. */
+    @Test
+    void releasesLockAfterMembershipHasChanged() throws Exception {
+        try (AgentCluster cluster = AgentCluster.of(3)) {
+            List<AgentNode> byId = cluster.node(1).status().getAsJsonArray("members").asList().stream()
+                    .map(JsonElement::getAsJsonObject)
+                    .sorted(Comparator.comparing(member -> member.get("id").getAsString()))
+                    .map(member -> cluster.node(member.get("name").getAsString()))
+                    .toList();
+            AgentNode first = byId.get(0);
+            AgentNode last = byId.get(2);
+            Path paused = cluster.folder().resolve("paused");
+            Path next = LauncherCopy.replaceRunCommand(
+                    LauncherCopy.create(cluster, "next"),
+                    ": >'%1$s'; for _ in $(seq 600); do [ ! -e '%1$s' ] || sleep 0.1; done; jvm node -cp \"$classes\" io.quorlite.agent.Main \"$@\""
+                            .formatted(paused));
+
+            RunningCommand upgrade = last.begin(next, "upgrade", "run");
+            Waiting.until(
+                    "the start of the new binary", Duration.ofSeconds(COMMAND_SECONDS), () -> Files.exists(paused));
+            first.kill(); // the command keeps the lock while a member is down
+            Files.delete(paused);
+            Waiting.until(
+                    "the wait for " + first.name(),
+                    Duration.ofSeconds(COMMAND_SECONDS),
+                    () -> upgrade.output().contains("waiting: " + first.name() + " is "));
+            last.ok("remove-node", first.name(), "--yes");
+            upgrade.await(COMMAND_SECONDS).expect(AgentNode.OK, "upgrade");
+
+            typed(last, next, "upgrade", "rollback", "--timeout", "30s").expect(AgentNode.OK, "rollback");
         }
     }
 
