@@ -50,12 +50,6 @@ final class UpgradeCoordinator {
     private final AdminClient node;
     private final ProgressListener progress;
 
-    /**
-     * The index under which this command last requested the lock. The lock keeps that index if the membership changes,
-     * for example because this node rejoins with a new ID after a failed upgrade.
-     */
-    private OptionalInt requestedAs = OptionalInt.empty();
-
     UpgradeCoordinator(DataFolder folder, ProgressListener progress) {
         this.folder = folder;
         this.node = AdminClient.local(folder);
@@ -107,13 +101,11 @@ final class UpgradeCoordinator {
     private Optional<String> tryAcquire(String self, String version, Duration lockTtl) {
         try {
             ClusterStatus status = status();
-            int index = indexOf(self, status);
-            try (UpgradeLock upgradeLock = lock(index)) {
+            try (UpgradeLock upgradeLock = lock(self, status)) {
                 Optional<String> reason = reasonToWait(upgradeLock, status, self, version);
                 if (reason.isPresent()) {
                     return reason;
                 }
-                requestedAs = OptionalInt.of(index);
                 if (!upgradeLock.tryAcquire(lockTtl)) {
                     return Optional.of(ANOTHER + CHANGED);
                 }
@@ -205,7 +197,7 @@ final class UpgradeCoordinator {
             if (reason.isPresent() && !anyway) {
                 return reason;
             }
-            try (UpgradeLock upgradeLock = lock(requestedAs.orElse(indexOf(self, status)))) {
+            try (UpgradeLock upgradeLock = lock(self, status)) {
                 upgradeLock.releaseIfHeld();
             }
             return Optional.empty();
@@ -214,15 +206,12 @@ final class UpgradeCoordinator {
         }
     }
 
-    private static int indexOf(String self, ClusterStatus status) {
-        return Math.max(0, inOrder(status).indexOf(self));
-    }
-
-    private UpgradeLock lock(int nodeIndex) {
+    private UpgradeLock lock(String self, ClusterStatus status) {
         NodeStatus local = node.nodeStatus(CALL_TIMEOUT);
         String address = Files.exists(folder.etcdSocket())
                 ? "unix://" + folder.etcdSocket()
                 : local.addresses().client().get(0);
+        int nodeIndex = Math.max(0, inOrder(status).indexOf(self));
         return new UpgradeLock(EtcdConnection.open(address, new ClientCredentials("--", null, null, null)), nodeIndex);
     }
 
