@@ -50,6 +50,9 @@ final class UpgradeCoordinator {
     private final AdminClient node;
     private final ProgressListener progress;
 
+    /** Whether this command has acquired the lock, which a single-node cluster otherwise does not use. */
+    private boolean hasAcquired;
+
     UpgradeCoordinator(DataFolder folder, ProgressListener progress) {
         this.folder = folder;
         this.node = AdminClient.local(folder);
@@ -91,6 +94,7 @@ final class UpgradeCoordinator {
             }
             pause(self, reason.get(), timeout, deadlineNanos);
         }
+        hasAcquired = true;
         transferLeadership(self);
     }
 
@@ -114,7 +118,7 @@ final class UpgradeCoordinator {
                         UpgradeCoordinator
                                 ::acceptsConnections); // recheck the cluster's health, now that the lock is held
                 if (obstacle.isPresent()) {
-                    upgradeLock.release();
+                    upgradeLock.releaseIfHeld();
                 }
                 return obstacle;
             }
@@ -190,7 +194,7 @@ final class UpgradeCoordinator {
     private Optional<String> tryRelease(String self, boolean anyway) {
         try {
             ClusterStatus status = status();
-            if (status.members().size() == 1) {
+            if (status.members().size() == 1 && !hasAcquired) {
                 return Optional.empty();
             }
             Optional<String> reason = Readiness.obstacle(status, UpgradeCoordinator::acceptsConnections);
@@ -212,7 +216,8 @@ final class UpgradeCoordinator {
                 ? "unix://" + folder.etcdSocket()
                 : local.addresses().client().get(0);
         int nodeIndex = Math.max(0, inOrder(status).indexOf(self));
-        return new UpgradeLock(EtcdConnection.open(address, new ClientCredentials("--", null, null, null)), nodeIndex);
+        return new UpgradeLock(
+                EtcdConnection.open(address, new ClientCredentials("--", null, null, null)), self, nodeIndex);
     }
 
     /** Returns the member names sorted by member ID, an order that is the same on all hosts. */

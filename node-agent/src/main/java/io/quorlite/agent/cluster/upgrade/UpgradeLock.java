@@ -8,13 +8,19 @@ import io.quorlite.etcd.proto.rpc.LeaseRevokeRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveResponse;
 import io.quorlite.internal.membership.UpgradeLease;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.UUID;
 
 /**
  * The cluster-wide lock that lets only one node upgrade at a time. The lock is an etcd lease with a fixed ID, because
  * every version supports leases, and a lease needs no key and expires if its holder dies. Usable only while the local
  * node runs. Not thread-safe.
+ *
+ * <p>The lease's TTL names the holder by an index into the members, which shifts if a member joins, rejoins or leaves.
+ * The holder therefore also has a <i>claim</i>: a second lease with the same TTL, whose ID derives from the node's
+ * name.
  */
 final class UpgradeLock implements AutoCloseable {
     private static final long LEASE = UpgradeLease.ID;
@@ -26,15 +32,19 @@ final class UpgradeLock implements AutoCloseable {
     private static final int NODES_MAX = UpgradeLease.NODES_MAX;
 
     private final EtcdConnection node;
+    private final long claim;
     private final int nodeIndex;
 
     /**
      * Creates this node's handle to the lock.
      *
-     * @param nodeIndex this node's index in the list of members sorted by ID, which identifies it as the lock's holder
+     * @param nodeIndex this node's index in the list of members sorted by ID, by which other nodes name the holder
      */
-    UpgradeLock(EtcdConnection node, int nodeIndex) {
+    UpgradeLock(EtcdConnection node, String nodeName, int nodeIndex) {
         this.node = node;
+        this.claim = UUID.nameUUIDFromBytes((LEASE + nodeName).getBytes(StandardCharsets.UTF_8))
+                        .getMostSignificantBits()
+                & Long.MAX_VALUE;
         this.nodeIndex = nodeIndex % NODES_MAX;
     }
 
@@ -43,22 +53,18 @@ final class UpgradeLock implements AutoCloseable {
      * node.
      */
     OptionalInt otherHolder() {
-        OptionalInt holder = holder();
-        return isOwn(holder) ? OptionalInt.empty() : holder;
+        long ttlSeconds = grantedSeconds(LEASE);
+        return ttlSeconds == 0 || ttlSeconds == grantedSeconds(claim)
+                ? OptionalInt.empty()
+                : OptionalInt.of((int) (ttlSeconds % NODES_MAX));
     }
 
+    /** Releases the lock if this node holds it, and withdraws this node's claim. */
     void releaseIfHeld() {
         if (isOwn()) {
-            release();
+            revoke(LEASE);
         }
-    }
-
-    /** Returns the lock holder's index in the list of members sorted by ID, or empty if the lock is free. */
-    private OptionalInt holder() {
-        LeaseTimeToLiveRequest request =
-                LeaseTimeToLiveRequest.newBuilder().setID(LEASE).build();
-        LeaseTimeToLiveResponse lease = node.withRetries(() -> node.leases().leaseTimeToLive(request));
-        return lease.getTTL() <= 0 ? OptionalInt.empty() : OptionalInt.of((int) (lease.getGrantedTTL() % NODES_MAX));
+        revoke(claim);
     }
 
     /**
@@ -67,28 +73,41 @@ final class UpgradeLock implements AutoCloseable {
      * @param ttl the minimum time until the lock expires
      */
     boolean tryAcquire(Duration ttl) {
-        if (isOwn()) {
-            release(); // an interrupted attempt left this lease, and it may be about to expire: grant a new one
+        releaseIfHeld(); // an interrupted attempt may have left leases that are about to expire
+        if (grantedSeconds(LEASE) != 0) {
+            return false;
         }
-        LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
-                .setID(LEASE)
-                .setTTL((ttl.toSeconds() / NODES_MAX + 1) * NODES_MAX + nodeIndex)
-                .build();
-        return node.withRetries(() -> isDone(() -> node.leases().leaseGrant(request), Status.Code.FAILED_PRECONDITION))
-                || isOwn(); // the response to an earlier grant may have been lost
+        long ttlSeconds = (ttl.toSeconds() / NODES_MAX + 1) * NODES_MAX + nodeIndex;
+        var unused = grant(claim, ttlSeconds);
+        if (grant(LEASE, ttlSeconds) || isOwn()) { // the response to an earlier grant may have been lost
+            return true;
+        }
+        revoke(claim);
+        return false;
     }
 
     private boolean isOwn() {
-        return isOwn(holder());
+        long ttlSeconds = grantedSeconds(LEASE);
+        return ttlSeconds != 0 && ttlSeconds == grantedSeconds(claim);
     }
 
-    private boolean isOwn(OptionalInt holder) {
-        return holder.equals(OptionalInt.of(nodeIndex));
+    /** Returns the TTL with which a lease was granted, or 0 if the lease does not exist. */
+    private long grantedSeconds(long id) {
+        LeaseTimeToLiveRequest request =
+                LeaseTimeToLiveRequest.newBuilder().setID(id).build();
+        LeaseTimeToLiveResponse lease = node.withRetries(() -> node.leases().leaseTimeToLive(request));
+        return lease.getTTL() <= 0 ? 0 : lease.getGrantedTTL();
     }
 
-    void release() {
-        LeaseRevokeRequest request =
-                LeaseRevokeRequest.newBuilder().setID(LEASE).build();
+    /** Grants a lease, or returns false if the lease exists. */
+    private boolean grant(long id, long ttlSeconds) {
+        LeaseGrantRequest request =
+                LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build();
+        return node.withRetries(() -> isDone(() -> node.leases().leaseGrant(request), Status.Code.FAILED_PRECONDITION));
+    }
+
+    private void revoke(long id) {
+        LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
         var unused = node.withRetries(() -> isDone(() -> node.leases().leaseRevoke(request), Status.Code.NOT_FOUND));
     }
 

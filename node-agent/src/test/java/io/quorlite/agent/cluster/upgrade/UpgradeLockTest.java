@@ -17,8 +17,8 @@ class UpgradeLockTest {
     @Test
     void lockIsExclusiveAndHolderCanReacquireIt() throws Exception {
         try (LiveStore store = new LiveStore(temp);
-                UpgradeLock first = new UpgradeLock(store.connect(), 0);
-                UpgradeLock third = new UpgradeLock(store.connect(), 2)) {
+                UpgradeLock first = new UpgradeLock(store.connect(), "n1", 0);
+                UpgradeLock third = new UpgradeLock(store.connect(), "n3", 2)) {
             assertThat(first.tryAcquire(LONGEST)).isTrue();
             assertThat(third.tryAcquire(LONGEST)).isFalse();
             assertThat(third.otherHolder()).hasValue(0);
@@ -31,6 +31,26 @@ class UpgradeLockTest {
             first.releaseIfHeld();
             assertThat(third.tryAcquire(LONGEST)).isTrue();
             assertThat(first.otherHolder()).hasValue(2);
+        }
+    }
+
+    @Test
+    void holderKeepsLockIfIndexesShift() throws Exception {
+        try (LiveStore store = new LiveStore(temp);
+                UpgradeLock holder = new UpgradeLock(store.connect(), "n2", 1);
+                UpgradeLock resumed = new UpgradeLock(store.connect(), "n2", 0);
+                UpgradeLock other = new UpgradeLock(store.connect(), "n3", 1)) {
+            assertThat(holder.tryAcquire(LONGEST)).isTrue();
+
+            other.releaseIfHeld();
+            assertThat(other.tryAcquire(LONGEST)).isFalse();
+            assertThat(other.otherHolder()).isPresent();
+            assertThat(resumed.otherHolder()).isEmpty();
+
+            resumed.releaseIfHeld();
+            assertThat(other.tryAcquire(LONGEST)).isTrue();
+            holder.releaseIfHeld();
+            assertThat(resumed.otherHolder()).hasValue(1);
         }
     }
 }

@@ -70,12 +70,14 @@ class UpgradeTest {
             RunningCommand upgrade = last.begin(next, "upgrade", "run");
             Waiting.until(
                     "the start of the new binary", Duration.ofSeconds(COMMAND_SECONDS), () -> Files.exists(paused));
+            int printed = upgrade.output().length();
             first.kill(); // the command keeps the lock while a member is down
             Files.delete(paused);
             Waiting.until(
                     "the wait for " + first.name(),
                     Duration.ofSeconds(COMMAND_SECONDS),
-                    () -> upgrade.output().contains("waiting: " + first.name() + " is "));
+                    () -> !upgrade.isAlive()
+                            || upgrade.output().indexOf("waiting: " + first.name() + " is ", printed) >= 0);
             last.ok("remove-node", first.name(), "--yes");
             upgrade.await(COMMAND_SECONDS).expect(AgentNode.OK, "upgrade");
 
