@@ -38,6 +38,10 @@ final class StatisticsChange {
     boolean publish() throws SQLException {
         boolean changed = hash() != hashBefore;
         if (changed) {
+            // Reloading the schema connects each virtual table again, and the new connection would miss the rows that
+            // the old one has buffered. A savepoint makes the tables write those rows.
+            writer.savepoint();
+            writer.release();
             writer.raiseSchemaVersion();
         }
         return changed;

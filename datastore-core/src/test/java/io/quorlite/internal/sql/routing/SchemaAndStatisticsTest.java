@@ -239,6 +239,22 @@ class SchemaAndStatisticsTest {
         }
     }
 
+    /** New statistics reload the schema, which reconnects a full-text table that may have buffered rows. */
+    @ParameterizedTest
+    @CsvSource({"fts4, COMMIT", "fts5, COMMIT", "fts4, ROLLBACK", "fts5, ROLLBACK"})
+    void keepsBufferedFullTextRowsAcrossAnalyze(String module, String end) throws SQLException {
+        String search = "SELECT rowid FROM f WHERE f MATCH 'word' ORDER BY rowid";
+        change(leader, "CREATE VIRTUAL TABLE f USING " + module + "(x); INSERT INTO f VALUES ('word')");
+
+        change(
+                leader,
+                "BEGIN IMMEDIATE; " + SKEW + "; INSERT INTO f VALUES ('word one'); ANALYZE; " + search
+                        + "; INSERT INTO f VALUES ('word two'); " + search + "; " + end);
+
+        change(follower, "INSERT INTO f(f) VALUES ('integrity-check')");
+        compare(search);
+    }
+
     @Test
     void readOnlyConnectionRejectsQueryThatWrites() throws SQLException {
         follower.setReadOnly(true);

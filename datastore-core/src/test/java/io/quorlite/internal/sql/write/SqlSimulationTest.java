@@ -45,7 +45,7 @@ class SqlSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = 0)
+    @ValueSource(longs = {0, 603447148})
     @Full
     void replicasConvergeWithSeed(long seed) throws Exception {
         Path home = Files.createDirectory(directory.resolve("seed-" + seed));
