@@ -104,6 +104,7 @@ class EngineGroupTest {
         start(LONG_ELECTION_MILLIS);
         EngineMember leader = group.leader();
         proposeAll(leader, 0, 10);
+        awaitAppliedEverywhere(10); // a quorum can commit before the third member knows the leader
 
         long onLeader = leader.readIndex().get(60, TimeUnit.SECONDS);
         long onFollower = group.follower().readIndex().get(60, TimeUnit.SECONDS);

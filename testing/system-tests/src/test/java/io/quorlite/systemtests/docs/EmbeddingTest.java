@@ -3,6 +3,7 @@ package io.quorlite.systemtests.docs;
 import static io.quorlite.testing.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -12,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +64,15 @@ class EmbeddingTest {
         List<Path> jars = packaged(module);
         assumeFalse(jars.isEmpty(), "nothing was packaged of these sources that could be compared: " + module);
         for (Path jar : jars) {
-            assertThat(elsewhere.resolve(module.relativize(jar))).hasSameBinaryContentAs(jar);
+            Path other = elsewhere.resolve(module.relativize(jar));
+            assumeTrue(Objects.equals(buildJdk(jar), buildJdk(other)), "another JDK has built " + jar);
+            assertThat(other).hasSameBinaryContentAs(jar);
+        }
+    }
+
+    private static String buildJdk(Path jar) throws IOException {
+        try (JarFile file = new JarFile(jar.toFile())) {
+            return file.getManifest().getMainAttributes().getValue("Build-Jdk-Spec");
         }
     }
 
