@@ -34,6 +34,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.hibernate.query.Query;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -93,6 +94,10 @@ class HibernateComparisonFormsTest {
     }
 
     private SessionFactory factory(String dateClass) {
+        return configuration(dateClass).buildSessionFactory();
+    }
+
+    private Configuration configuration(String dateClass) {
         Configuration configuration =
                 new Configuration().addAnnotatedClass(Reading.class).setProperty("hibernate.hbm2ddl.auto", "update");
         configuration
@@ -102,7 +107,7 @@ class HibernateComparisonFormsTest {
                         new QuorliteDataSource(
                                 new PlainSessionSource(temp.resolve("app.db")),
                                 Map.of(dateClass.equals("seconds") ? "date_precision" : "date_class", dateClass)));
-        return configuration.buildSessionFactory();
+        return configuration;
     }
 
     /** Sets the JVM's zone and fills the database. A later factory samples the stored forms at its start. */
@@ -360,6 +365,41 @@ class HibernateComparisonFormsTest {
         }
     }
 
+    @Test
+    void readsACallsLocalTextInTheJvmsZone() {
+        createDatabase("Asia/Tokyo", "integer");
+
+        try (SessionFactory factory = configuration("integer")
+                        .setProperty("hibernate.jdbc.time_zone", "UTC")
+                        .buildSessionFactory();
+                Session session = factory.openSession()) {
+            assertThat(differingRows(
+                            session, "id >= 0", "hour(function('datetime' as LocalDateTime, bound)) = hour(bound)"))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void keepsEpochAfterACallHasAssignedTheDriversForm() {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        String epoch = "select extract(epoch from bound) from Reading";
+
+        try (SessionFactory factory = factory("text")) {
+            factory.inTransaction(session -> {
+                Reading reading = new Reading();
+                reading.id = 0;
+                reading.bound = LocalDateTime.of(2020, 1, 31, 12, 0);
+                session.persist(reading);
+                Long before = session.createQuery(epoch, Long.class).getSingleResult();
+                session.createMutationQuery(
+                                "update Reading set bound = function('strftime' as LocalDateTime, '%Y-%m-%d %H:%M:%f', bound)")
+                        .executeUpdate();
+                assertThat(session.createQuery(epoch, Long.class).getSingleResult())
+                        .isEqualTo(before);
+            });
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"Etc/GMT+12", "Etc/GMT-12"})
     void readsSecondsWithAndWithoutTheModifier(String zone) {
@@ -367,6 +407,10 @@ class HibernateComparisonFormsTest {
 
         try (SessionFactory factory = factory("seconds");
                 Session session = factory.openSession()) {
+            for (String modifier : List.of("+0 days", "unixepoch")) {
+                assertThat(idsOf(session, "function('datetime', seen, :m) = function('datetime', seen)", "m", modifier))
+                        .hasSize(16);
+            }
             assertThat(differingRows(session, "id >= 0", "function('date', due) = due"))
                     .isEmpty();
             assertThat(differingRows(

@@ -395,10 +395,12 @@ record DateExpressions(
         if (storage.isNumeric() && node instanceof SqmParameterInterpretation && typeOf(node) == SqlTypes.TIMESTAMP) {
             return DateSql.shift(number(value), ZoneOffset.UTC, zone); // a number needs no SQL for text
         }
-        String text = DateSql.shift(cut(kind, DateSql.parse(value)), textZone(kind), zone);
-        if (utcText && kind == Kind.TIMESTAMP) {
+        // A call gets stored milliseconds as text in the zone of the driver's local times.
+        ZoneId own = SqliteCalls.isNativeText(node) && storesMillis() ? zone(kind) : textZone(kind);
+        String text = DateSql.shift(cut(kind, DateSql.parse(value)), own, zone);
+        if (utcText && kind == Kind.TIMESTAMP && !SqliteCalls.isLocalized(node)) {
             String utc = DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone);
-            // A call's text is in the zone of its argument.
+            // Without 'localtime', a call's text is in the zone of its argument.
             SqlAstNode source = SqliteCalls.localSourceOf(node);
             if (source != null && (!storage.isNumeric() || storesMillis())) {
                 text = "iif(" + isForeignText(operands.apply(source)) + "," + utc + "," + text + ")";

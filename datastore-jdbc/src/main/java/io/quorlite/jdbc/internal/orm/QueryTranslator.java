@@ -158,7 +158,8 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         if (column != null) {
             targets.put(value, column);
             boolean isCall = value instanceof Expression result
-                    && NestedCalls.yieldsCall(result)
+                    && Operands.resultsOf(result)
+                            .anyMatch(call -> SqliteCalls.isNativeText(call) && !sqlite.mayReturnDriversForm(call))
                     && DateExpressions.recognizesUtcText(dates.storage());
             if (isCall || (!MixedDates.isCase(value) && mixed.includes(value))) {
                 discardPlansIf(columns.addMixed(column));

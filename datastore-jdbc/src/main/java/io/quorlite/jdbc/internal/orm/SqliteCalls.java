@@ -264,7 +264,7 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     }
 
     /** Returns whether a call may format a date as the driver stores it, as applications did with release 0.5. */
-    private boolean mayReturnDriversForm(Expression call) {
+    boolean mayReturnDriversForm(Expression call) {
         return mayFormat(call, dates.storage().isNumeric() ? NUMBER_FORMAT : NUMBER_FORMAT + "|.*(%f|\\.\\d+)");
     }
 
@@ -325,14 +325,14 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     /** Translates a call of one of SQLite's own date functions, which cannot read milliseconds. */
     private String nativeCall(FunctionExpression call, boolean besideNow) {
         warnIfInUtc(call);
-        // SQLite reads seconds only with a modifier, and then in UTC.
+        // SQLite reads seconds only if the first modifier says so, and then in UTC.
+        SqlAstNode modifier = call.getArguments().stream()
+                .skip(nameOf(call).equals("strftime") ? 2 : 1)
+                .findFirst()
+                .orElse(null);
         boolean hasBareSeconds = dates.storage().dateClass() == DateStorage.DateClass.INTEGER
                 && !dates.storesMillis()
-                && call.getArguments().stream()
-                        .allMatch(argument -> Kind.of(argument) != null
-                                || (argument instanceof Literal
-                                        && !isLiteral(argument, "unixepoch")
-                                        && !isLiteral(argument, "auto")));
+                && (modifier == null || !(isLiteral(modifier, "unixepoch") || isLiteral(modifier, "auto")));
         boolean inUtc = besideNow || hasBareSeconds || call.getFunctionName().matches("julianday|unixepoch");
         boolean converts = dates.storage().isNumeric() ? dates.storesMillis() || hasBareSeconds : inUtc;
         boolean convertsDates = isNativeText(call)
@@ -342,9 +342,20 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
                                         .matcher(String.valueOf(literal.getLiteralValue()))
                                         .matches());
         return call.getArguments().stream()
-                .map(argument -> converts || derivesFromNow(argument) || (convertsDates && isJulianMidnight(argument))
-                        ? dates.text(argument, Kind.of(argument), inUtc)
-                        : dates.operands().apply(argument))
+                .map(argument -> {
+                    String stored = dates.operands().apply(argument);
+                    if (!(converts || derivesFromNow(argument) || (convertsDates && isJulianMidnight(argument)))) {
+                        return stored;
+                    }
+                    String text = dates.text(argument, Kind.of(argument), inUtc);
+                    return hasBareSeconds
+                                    && Kind.of(argument) != null
+                                    && modifier != null
+                                    && !(modifier instanceof Literal)
+                            ? "iif(lower(%s) in ('unixepoch','auto'),%s,%s)"
+                                    .formatted(dates.operands().apply(modifier), stored, text)
+                            : text;
+                })
                 .collect(Collectors.joining(",", call.getFunctionName() + "(", ")"));
     }
 
