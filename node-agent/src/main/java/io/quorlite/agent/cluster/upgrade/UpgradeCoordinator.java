@@ -215,9 +215,8 @@ final class UpgradeCoordinator {
         String address = Files.exists(folder.etcdSocket())
                 ? "unix://" + folder.etcdSocket()
                 : local.addresses().client().get(0);
-        int nodeIndex = Math.max(0, inOrder(status).indexOf(self));
         return new UpgradeLock(
-                EtcdConnection.open(address, new ClientCredentials("--", null, null, null)), self, nodeIndex);
+                EtcdConnection.open(address, new ClientCredentials("--", null, null, null)), self, inOrder(status));
     }
 
     /** Returns the member names sorted by member ID, an order that is the same on all hosts. */

@@ -10,8 +10,10 @@ import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveResponse;
 import io.quorlite.internal.membership.UpgradeLease;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * The cluster-wide lock that lets only one node upgrade at a time. The lock is an etcd lease with a fixed ID, because
@@ -32,31 +34,44 @@ final class UpgradeLock implements AutoCloseable {
     private static final int NODES_MAX = UpgradeLease.NODES_MAX;
 
     private final EtcdConnection node;
+    private final List<String> members;
     private final long claim;
     private final int nodeIndex;
 
     /**
      * Creates this node's handle to the lock.
      *
-     * @param nodeIndex this node's index in the list of members sorted by ID, by which other nodes name the holder
+     * @param members the names of the members, sorted by ID
      */
-    UpgradeLock(EtcdConnection node, String nodeName, int nodeIndex) {
+    UpgradeLock(EtcdConnection node, String self, List<String> members) {
         this.node = node;
-        this.claim = UUID.nameUUIDFromBytes((LEASE + nodeName).getBytes(StandardCharsets.UTF_8))
-                        .getMostSignificantBits()
-                & Long.MAX_VALUE;
-        this.nodeIndex = nodeIndex % NODES_MAX;
+        this.members = members;
+        this.claim = claimOf(self);
+        this.nodeIndex = Math.max(0, members.indexOf(self));
     }
 
-    /**
-     * Returns the lock holder's index in the list of members sorted by ID, or empty if the lock is free or held by this
-     * node.
-     */
+    private static long claimOf(String name) {
+        return UUID.nameUUIDFromBytes((LEASE + name).getBytes(StandardCharsets.UTF_8))
+                        .getMostSignificantBits()
+                & Long.MAX_VALUE;
+    }
+
+    /** Returns the lock holder's index in the members, or empty if the lock is free or held by this node. */
     OptionalInt otherHolder() {
+        OptionalInt holder = holder();
+        return holder.equals(OptionalInt.of(nodeIndex)) ? OptionalInt.empty() : holder;
+    }
+
+    /** Returns the lock holder's index in the members, or empty if the lock is free. Earlier releases make no claim. */
+    private OptionalInt holder() {
         long ttlSeconds = grantedSeconds(LEASE);
-        return ttlSeconds == 0 || ttlSeconds == grantedSeconds(claim)
-                ? OptionalInt.empty()
-                : OptionalInt.of((int) (ttlSeconds % NODES_MAX));
+        if (ttlSeconds == 0) {
+            return OptionalInt.empty();
+        }
+        return OptionalInt.of(IntStream.range(0, members.size())
+                .filter(index -> grantedSeconds(claimOf(members.get(index))) == ttlSeconds)
+                .findFirst()
+                .orElse((int) (ttlSeconds % NODES_MAX)));
     }
 
     /** Releases the lock if this node holds it, and withdraws this node's claim. */
@@ -77,7 +92,7 @@ final class UpgradeLock implements AutoCloseable {
         if (grantedSeconds(LEASE) != 0) {
             return false;
         }
-        long ttlSeconds = (ttl.toSeconds() / NODES_MAX + 1) * NODES_MAX + nodeIndex;
+        long ttlSeconds = (ttl.toSeconds() / NODES_MAX + 1) * NODES_MAX + nodeIndex % NODES_MAX;
         var unused = grant(claim, ttlSeconds);
         if (grant(LEASE, ttlSeconds) || isOwn()) { // the response to an earlier grant may have been lost
             return true;
@@ -87,8 +102,7 @@ final class UpgradeLock implements AutoCloseable {
     }
 
     private boolean isOwn() {
-        long ttlSeconds = grantedSeconds(LEASE);
-        return ttlSeconds != 0 && ttlSeconds == grantedSeconds(claim);
+        return holder().equals(OptionalInt.of(nodeIndex));
     }
 
     /** Returns the TTL with which a lease was granted, or 0 if the lease does not exist. */
