@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests two servers, of which A is the first leader, and an arbiter. */
 @Full
@@ -89,14 +91,17 @@ class LeaderPreferenceTest {
         assertThat(member.store().revision()).isEqualTo(revision);
     }
 
-    @Test
-    void serverThatIsBeingUpgradedDoesNotReceiveLeadership() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void serverThatIsBeingUpgradedDoesNotReceiveLeadership(boolean hasIndexShifted) throws Exception {
         long index = cluster.members().stream()
                 .filter(each -> Long.compareUnsigned(id(each), id(b)) < 0)
                 .count();
-        a.store()
-                .grantLease(UpgradeLease.ID, 6 * UpgradeLease.NODES_MAX + index)
-                .join();
+        long ttlSeconds = 6 * UpgradeLease.NODES_MAX + index + (hasIndexShifted ? 1 : 0);
+        if (hasIndexShifted) {
+            a.store().grantLease(UpgradeLease.claimOf(b.name()), ttlSeconds).join();
+        }
+        a.store().grantLease(UpgradeLease.ID, ttlSeconds).join();
         b.store().checkLinearizable().join();
         TimeUnit.SECONDS.sleep(1); // a member rereads the lease five times a second
         a.store().transferLeadership(id(arbiter)).join();

@@ -31,17 +31,19 @@ final class MemberCandidacy {
     /** Rereads the part of the candidacy that depends on the replicated state. Call it every {@link #TICK_MILLIS}. */
     void tick() {
         ReplicationStatus status = node.log().status();
-        Lease upgrade = node.state().leases().find(UpgradeLease.ID);
         boolean reluctant = status.commitIndex() - node.log().applied().get() > APPLY_LAG_MAX
                 || node.integrity().isCorrupt()
-                || (upgrade != null
+                || (grantedSeconds(UpgradeLease.ID) != 0
                         && UpgradeLease.isHeldFor(
-                                status.memberId(),
-                                upgrade.ttlSeconds(),
-                                node.replication().members()));
+                                status.memberId(), node.replication().members(), this::grantedSeconds));
         stored = node.group()
                 .preference()
                 .candidacy(node.group().roleKeeper().targets().isPresent())
                 .atMost(reluctant ? Fitness.RELUCTANT : Fitness.FIT);
+    }
+
+    private long grantedSeconds(long leaseId) {
+        Lease lease = node.state().leases().find(leaseId);
+        return lease == null ? 0 : lease.ttlSeconds();
     }
 }

@@ -8,21 +8,16 @@ import io.quorlite.etcd.proto.rpc.LeaseRevokeRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveResponse;
 import io.quorlite.internal.membership.UpgradeLease;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.UUID;
-import java.util.stream.IntStream;
 
 /**
  * The cluster-wide lock that lets only one node upgrade at a time. The lock is an etcd lease with a fixed ID, because
  * every version supports leases, and a lease needs no key and expires if its holder dies. Usable only while the local
  * node runs. Not thread-safe.
  *
- * <p>The lease's TTL names the holder by an index into the members, which shifts if a member joins, rejoins or leaves.
- * The holder therefore also has a <i>claim</i>: a second lease with the same TTL, whose ID derives from the node's
- * name.
+ * <p>{@link UpgradeLease} describes how the lease and a second one, the claim, name the holder.
  */
 final class UpgradeLock implements AutoCloseable {
     private static final long LEASE = UpgradeLease.ID;
@@ -46,14 +41,8 @@ final class UpgradeLock implements AutoCloseable {
     UpgradeLock(EtcdConnection node, String self, List<String> members) {
         this.node = node;
         this.members = members;
-        this.claim = claimOf(self);
+        this.claim = UpgradeLease.claimOf(self);
         this.nodeIndex = Math.max(0, members.indexOf(self));
-    }
-
-    private static long claimOf(String name) {
-        return UUID.nameUUIDFromBytes((LEASE + name).getBytes(StandardCharsets.UTF_8))
-                        .getMostSignificantBits()
-                & Long.MAX_VALUE;
     }
 
     /** Returns the lock holder's index in the members, or empty if the lock is free or held by this node. */
@@ -62,16 +51,9 @@ final class UpgradeLock implements AutoCloseable {
         return holder.equals(OptionalInt.of(nodeIndex)) ? OptionalInt.empty() : holder;
     }
 
-    /** Returns the lock holder's index in the members, or empty if the lock is free. Earlier releases make no claim. */
+    /** Returns the lock holder's index in the members, or empty if the lock is free. */
     private OptionalInt holder() {
-        long ttlSeconds = grantedSeconds(LEASE);
-        if (ttlSeconds == 0) {
-            return OptionalInt.empty();
-        }
-        return OptionalInt.of(IntStream.range(0, members.size())
-                .filter(index -> grantedSeconds(claimOf(members.get(index))) == ttlSeconds)
-                .findFirst()
-                .orElse((int) (ttlSeconds % NODES_MAX)));
+        return UpgradeLease.holder(members, this::grantedSeconds);
     }
 
     /** Releases the lock if this node holds it, and withdraws this node's claim. */
