@@ -30,7 +30,13 @@ record DateComparison(
             return withGeneratedText();
         }
         if (sides.stream().anyMatch(SqliteCalls::isNativeText)) {
-            return converted();
+            return readsUtcDay() != null
+                    ? converted()
+                    : new IndexBounds(dates, mixed, sides)
+                            .narrow(
+                                    converted(),
+                                    format,
+                                    calls.besideNativeText(sides).toList());
         }
         List<Kind> kinds = sides.stream().map(Kind::of).filter(Objects::nonNull).toList();
         if (kinds.size() < sides.size()) {
@@ -52,7 +58,7 @@ record DateComparison(
             return with(side -> dates.comparing(sides).as(Kind.INSTANT, side));
         }
         String local = format.formatted(calls.besideNativeText(sides).toArray());
-        String isUtc = calls.readsUtcDay(sides, sides.stream().anyMatch(SqliteCalls::mentionsNow));
+        String isUtc = readsUtcDay();
         return isUtc == null
                 ? local
                 : "iif(%s,%s,%s)"
@@ -62,6 +68,10 @@ record DateComparison(
                                         .besideNativeText(sides)
                                         .toArray()),
                                 local);
+    }
+
+    private @Nullable String readsUtcDay() {
+        return calls.readsUtcDay(sides, sides.stream().anyMatch(SqliteCalls::mentionsNow));
     }
 
     private List<Expression> columns() {

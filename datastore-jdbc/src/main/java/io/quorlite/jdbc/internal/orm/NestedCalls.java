@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
@@ -70,31 +69,36 @@ final class NestedCalls {
         if (!(isNested(sides) || isIso() || (sides.size() > 2 && isLocalTime(values))) || !markComparisons(sides)) {
             return new DateComparison(dates, mixed, calls, sides, format).translate();
         }
+        List<List<String>> texts = sidesAsText(sides);
         // A select list takes a tuple's items without parentheses.
-        return format.replaceAll("(?<!select )%s", "(%s)")
-                .formatted(sidesAsText(sides).toArray());
+        String sql = format.replaceAll("(?<!select )%s", "(%s)")
+                .formatted(texts.stream().map(row -> String.join(",", row)).toArray());
+        return new IndexBounds(dates, mixed, sides)
+                .narrow(sql, format, texts.stream().map(row -> row.get(0)).toList());
     }
 
     /** Marks a comparison with the rows of a subquery, and returns the SQL of the value, or null if it is unchanged. */
     @Nullable String compareWithRows(Expression value, SelectStatement query) {
         List<Expression> sides = List.of(value, query);
-        return markComparisons(sides) ? "(" + sidesAsText(sides).get(0) + ")" : null;
+        return markComparisons(sides)
+                ? "(" + String.join(",", sidesAsText(sides).get(0)) + ")"
+                : null;
     }
 
-    /** Returns the comma-separated values of each side, in which the stored dates beside a call become text. */
-    private List<String> sidesAsText(List<Expression> sides) {
-        List<String> sql = new ArrayList<>();
+    /** Returns the values of each side, in which the stored dates beside a call become text. */
+    private List<List<String>> sidesAsText(List<Expression> sides) {
+        List<List<String>> sql = new ArrayList<>();
         for (Expression side : sides) {
             if (side instanceof SelectStatement query) {
                 query.getQueryPart().visitQuerySpecs(part -> markSelections(part, sides, query));
-                sql.add(dates.operands().apply(query));
+                sql.add(List.of(dates.operands().apply(query)));
             } else {
                 List<Expression> row = Operands.rowsOf(side).get(0);
                 sql.add(IntStream.range(0, row.size())
                         .mapToObj(i -> Objects.requireNonNullElseGet(
                                 storedAsText(row.get(i), i, side, sides),
                                 () -> dates.operands().apply(row.get(i))))
-                        .collect(Collectors.joining(",")));
+                        .toList());
             }
         }
         return sql;

@@ -6,14 +6,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.sql.ast.spi.SqlSelection;
 import org.hibernate.sql.ast.tree.SqlAstNode;
+import org.hibernate.sql.ast.tree.expression.Any;
 import org.hibernate.sql.ast.tree.expression.CaseSearchedExpression;
 import org.hibernate.sql.ast.tree.expression.CaseSimpleExpression;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.FunctionExpression;
 import org.hibernate.sql.ast.tree.expression.SqlTuple;
 import org.hibernate.sql.ast.tree.expression.SqlTupleContainer;
+import org.hibernate.sql.ast.tree.predicate.ComparisonPredicate;
+import org.hibernate.sql.ast.tree.predicate.GroupedPredicate;
+import org.hibernate.sql.ast.tree.predicate.InSubQueryPredicate;
+import org.hibernate.sql.ast.tree.predicate.Junction;
+import org.hibernate.sql.ast.tree.predicate.Predicate;
 import org.hibernate.sql.ast.tree.select.QueryPart;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the values that a condition compares inside tuples, subqueries and conditional expressions. */
 final class Operands {
@@ -45,6 +52,23 @@ final class Operands {
                 .mapToObj(
                         position -> rows.stream().map(row -> row.get(position)).toList())
                 .toList();
+    }
+
+    /**
+     * Returns the subqueries of the {@code IN} and {@code ANY} conditions in a {@code WHERE} clause for which null and
+     * false have the same effect.
+     */
+    static Stream<SelectStatement> filtersOf(@Nullable Predicate where) {
+        if (where instanceof Junction junction) {
+            return junction.getPredicates().stream().flatMap(Operands::filtersOf);
+        }
+        if (where instanceof GroupedPredicate group) {
+            return filtersOf(group.getSubPredicate());
+        }
+        if (where instanceof ComparisonPredicate comparison && comparison.getRightHandExpression() instanceof Any any) {
+            return Stream.of(any.getSubquery());
+        }
+        return where instanceof InSubQueryPredicate in ? Stream.of(in.getSubQuery()) : Stream.empty();
     }
 
     /** Returns the innermost expressions whose value a subquery or a conditional expression may return. */

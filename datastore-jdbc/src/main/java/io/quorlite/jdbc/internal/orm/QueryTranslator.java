@@ -20,6 +20,7 @@ import org.hibernate.query.sqm.ComparisonOperator;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
 import org.hibernate.sql.ast.spi.SqlSelection;
+import org.hibernate.sql.ast.tree.AbstractUpdateOrDeleteStatement;
 import org.hibernate.sql.ast.tree.MutationStatement;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.Statement;
@@ -79,6 +80,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     /** The parts of conditions that compare stored UTC text with the current time. */
     private final Set<SqlAstNode> besideNow = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    /** The {@linkplain Operands#filtersOf subqueries} whose conditions only filter rows. */
+    private final Set<SqlAstNode> filters = Collections.newSetFromMap(new IdentityHashMap<>());
+
     /** The {@linkplain DateColumns#name name} of the date column that receives each assigned value. */
     private final Map<SqlAstNode, String> targets = new IdentityHashMap<>();
 
@@ -109,6 +113,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
         }
+        if (statement instanceof AbstractUpdateOrDeleteStatement mutation) {
+            Operands.filtersOf(mutation.getRestriction()).forEach(filters::add);
+        }
     }
 
     private String operand(SqlAstNode node) {
@@ -118,6 +125,11 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         }
         operands.add(node);
         return "(" + MARK + (operands.size() - 1) + MARK + ")";
+    }
+
+    /** Returns whether an SQL fragment stands for an unconverted expression. */
+    static boolean isOperand(String fragment) {
+        return fragment.matches("\\(+" + MARK + "\\d+" + MARK + "\\)+");
     }
 
     private void append(String fragment) {
@@ -246,6 +258,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     @Override
     public void visitQuerySpec(QuerySpec query) {
         mixed.enter(query);
+        Operands.filtersOf(query.getWhereClauseRestrictions()).forEach(filters::add);
         super.visitQuerySpec(query);
     }
 
@@ -474,13 +487,25 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
 
     @Override
     public void visitInSubQueryPredicate(InSubQueryPredicate predicate) {
-        String value = prepareSubquery(predicate.getTestExpression(), predicate.getSubQuery());
+        Expression tested = predicate.getTestExpression();
+        String value = prepareSubquery(tested, predicate.getSubQuery());
         if (value == null) {
             super.visitInSubQueryPredicate(predicate);
         } else {
-            append(value + (predicate.isNegated() ? " not in " : " in "));
-            predicate.getSubQuery().accept(this);
+            append(in(tested, value, predicate.isNegated(), predicate.getSubQuery()));
         }
+    }
+
+    private String in(Expression tested, String value, boolean isNegated, SelectStatement query) {
+        String sql = value + (isNegated ? " not in " : " in ") + rowsOf(query);
+        String span = !isNegated && filters.contains(query)
+                ? new IndexBounds(dates, mixed, List.of(tested, query)).spanOfRows(value, rowsOf(query))
+                : null;
+        return span == null ? sql : "(" + span + " and " + sql + ")";
+    }
+
+    private String rowsOf(SelectStatement query) {
+        return operand(query).replaceAll("[()]", ""); // a subquery brings its own parentheses
     }
 
     /** Returns the SQL of a value that is compared with a subquery's rows, or null if it needs no conversion. */
@@ -494,9 +519,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private String quantified(Expression left, ComparisonOperator operator, SelectStatement query, boolean all) {
         String converted = prepareSubquery(left, query);
         String value = converted == null ? operand(left) : converted;
-        String rows = operand(query).replaceAll("[()]", ""); // a subquery brings its own parentheses
+        String rows = rowsOf(query);
         if (operator == (all ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL)) {
-            return value + (all ? " not in " : " in ") + rows;
+            return in(left, value, all, query);
         }
         return "iif(exists %1$s,%2$s%3$s min(v) from q) %4$s %2$s%3$s max(v) from q) %4$s %3$s iif(count(v)=count(*),%5$s,null) from q),%5$s)"
                 .formatted(

@@ -1,0 +1,156 @@
+package io.quorlite.jdbc.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.testing.Full;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Checks that a comparison of a column with one of SQLite's date functions can use an index, and loses no row by it.
+ */
+@Full
+class HibernateCallIndexTest extends ReadingsFixture {
+    /** The forms of a comparison of the column C with the value V. */
+    private static final String FORMS = """
+    C = V
+    V = C
+    C >= V
+    C > V
+    V <= C
+    C < V
+    C <= V
+    V > C
+    C between V and V
+    C in (V, V)
+    C = (select max(V) from Reading s where s.id = 8)
+    C in (select V)
+    C = any (select V)
+    (C, r.id) >= (V, 8)""";
+
+    private final List<String> statements = new ArrayList<>();
+
+    private SessionFactory indexedFactory(String zone, String dateClass) {
+        createDatabase(zone, dateClass);
+        try (SessionFactory factory = factory(dateClass)) {
+            factory.inTransaction(session -> {
+                // A script writes dates without a time of day.
+                session.createNativeMutationQuery("update Reading set due = date(generated) where id % 3 = 0")
+                        .executeUpdate();
+                session.createNativeMutationQuery("update Reading set mixed = date(generated) where id % 5 = 0")
+                        .executeUpdate();
+                session.createNativeMutationQuery("insert into Reading (id) values (16)")
+                        .executeUpdate();
+                for (String column : List.of("bound", "generated", "mixed", "seen", "due")) {
+                    session.createNativeMutationQuery("create index by_%1$s on Reading (%1$s)".formatted(column))
+                            .executeUpdate();
+                }
+            });
+        }
+        return configuration(dateClass)
+                .setStatementInspector(sql -> {
+                    statements.add(sql);
+                    return sql;
+                })
+                .buildSessionFactory();
+    }
+
+    private static Stream<String> conditions(String column, String value) {
+        return FORMS.lines().map(form -> form.replace("C", column).replace("V", value));
+    }
+
+    static Stream<Arguments> textSettings() {
+        return Stream.of(
+                Arguments.of("UTC", "text", List.of("bound", "generated", "mixed", "seen", "due")),
+                Arguments.of("Etc/GMT+12", "text", List.of("bound", "mixed", "due")),
+                Arguments.of("Etc/GMT-12", "text", List.of("bound", "mixed", "seen")),
+                Arguments.of("Etc/GMT-12", "integer", List.of("generated", "mixed", "due")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("textSettings")
+    void searchesTheIndexOfAColumnWithText(String zone, String dateClass, List<String> columns) {
+        try (SessionFactory factory = indexedFactory(zone, dateClass);
+                Session session = factory.openSession()) {
+            List<String> scans = new ArrayList<>();
+            for (String column : columns) {
+                for (String value : List.of(
+                        "function('date', '2020-01-31')",
+                        "function('datetime', 'now', '-1 hour')",
+                        "coalesce(function('datetime', '2020-01-31'), '0000')")) {
+                    conditions("r." + column, value)
+                            .filter(condition -> planOf(session, condition).contains("SCAN r1_0"))
+                            .forEach(scans::add);
+                }
+            }
+            assertThat(scans).isEmpty();
+            assertThat(planOf(session, "function('date', r.due) = '2020-01-31'"))
+                    .contains("SCAN r1_0");
+        }
+    }
+
+    private String planOf(Session session, String condition) {
+        session.createQuery("from Reading r where " + condition, Reading.class).getResultList();
+        String sql = statements.get(statements.size() - 1);
+        return session.doReturningWork(connection -> {
+            StringBuilder plan = new StringBuilder();
+            try (Statement statement = connection.createStatement();
+                    ResultSet steps = statement.executeQuery("explain query plan " + sql)) {
+                while (steps.next()) {
+                    plan.append(steps.getString("detail")).append('\n');
+                }
+            }
+            return plan.toString();
+        });
+    }
+
+    /** A comparison of {@code coalesce(C, C)} gets no range, so its rows are the reference. */
+    @ParameterizedTest
+    @MethodSource("textSettings")
+    void selectsTheRowsOfAScan(String zone, String dateClass, List<String> columns) {
+        try (SessionFactory factory = indexedFactory(zone, dateClass);
+                Session session = factory.openSession()) {
+            String bound = session.find(Reading.class, 7).bound.withNano(0).format(DateTimeFormatter.ISO_DATE_TIME);
+            List<String> differences = new ArrayList<>();
+            for (String column : columns) {
+                for (String value : List.of(
+                        "function('date', 'now')",
+                        "function('datetime', 'now', 'start of day')",
+                        "function('datetime', 'now', '-3 hours')",
+                        "function('strftime', '%Y-%m', 'now')",
+                        "function('datetime', '" + bound + "')",
+                        "function('date', '" + bound + "')",
+                        "(select function('datetime', t.%s) from Reading t where t.id = 9)".formatted(column),
+                        "coalesce(function('date', 'x'), '9999')",
+                        "function('date', 'x')")) {
+                    List<String> scans = conditions("coalesce(r.%1$s, r.%1$s)".formatted(column), value)
+                            .toList();
+                    List<String> searches = conditions("r." + column, value).toList();
+                    for (int i = 0; i < scans.size(); i++) {
+                        for (String filter : List.of("%s", "not (%s or r.id < 0)")) {
+                            if (!idsOf(session, filter.formatted(searches.get(i)))
+                                    .equals(idsOf(session, filter.formatted(scans.get(i))))) {
+                                differences.add(filter.formatted(searches.get(i)));
+                            }
+                        }
+                    }
+                }
+            }
+            assertThat(differences).isEmpty();
+        }
+    }
+
+    private static List<Integer> idsOf(Session session, String condition) {
+        return session.createQuery("select id from Reading r where " + condition + " order by id", Integer.class)
+                .getResultList();
+    }
+}
