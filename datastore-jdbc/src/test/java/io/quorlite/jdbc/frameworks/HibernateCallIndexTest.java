@@ -32,7 +32,7 @@ class HibernateCallIndexTest extends ReadingsFixture {
     V > C
     C between V and V
     C in (V, V)
-    C = (select max(V) from Reading s where s.id = 8)
+    C = (select V d from Reading s where s.id = 8 order by d)
     C in (select V)
     C = any (select V)
     (C, r.id) >= (V, 8)""";
@@ -47,6 +47,9 @@ class HibernateCallIndexTest extends ReadingsFixture {
                 session.createNativeMutationQuery("update Reading set due = date(generated) where id % 3 = 0")
                         .executeUpdate();
                 session.createNativeMutationQuery("update Reading set mixed = date(generated) where id % 5 = 0")
+                        .executeUpdate();
+                session.createNativeMutationQuery(
+                                "update Reading set seen = strftime('%FT%T+09:00', generated, '+9 hours') where id % 4 = 3")
                         .executeUpdate();
                 session.createNativeMutationQuery("insert into Reading (id) values (16)")
                         .executeUpdate();
@@ -93,6 +96,13 @@ class HibernateCallIndexTest extends ReadingsFixture {
                 }
             }
             assertThat(scans).isEmpty();
+            assertThat(planOf(session, "r.mixed = function('date', 'now') order by r.id"))
+                    .contains("by_mixed");
+            assertThat(
+                            planOf(
+                                    session,
+                                    "exists (select 1 from Reading t join Reading u on u.due in (select function('date', 'now')))"))
+                    .contains("SEARCH r3_0");
             assertThat(planOf(session, "function('date', r.due) = '2020-01-31'"))
                     .contains("SCAN r1_0");
         }

@@ -55,10 +55,12 @@ class HibernateCallZonesTest extends ReadingsFixture {
         // SQLite takes its local zone from the process, so the call's result is compared with itself.
         String call = "function('datetime' as LocalDateTime, generated, 'localtime')";
 
-        try (SessionFactory factory = factory(dateClass);
+        try (SessionFactory factory = configuration(dateClass)
+                        .setProperty("hibernate.jdbc.time_zone", "UTC")
+                        .buildSessionFactory();
                 Session session = factory.openSession()) {
             List<Object[]> rows = session.createQuery(
-                            "select function('datetime', generated, 'localtime'), (current_timestamp - %s) by minute from Reading"
+                            "select function('datetime', generated, 'localtime'), (current_timestamp - %1$s) by minute, hour(%1$s) from Reading"
                                     .formatted(call),
                             Object[].class)
                     .getResultList();
@@ -67,6 +69,7 @@ class HibernateCallZonesTest extends ReadingsFixture {
                 long minutes = Duration.between(text, LocalDateTime.now(ZoneId.of(zone)))
                         .toMinutes();
                 assertThat((Long) row[1]).isBetween(minutes - 30, minutes + 30);
+                assertThat(row[2]).isEqualTo(text.getHour());
             });
         }
     }

@@ -191,6 +191,7 @@ class HibernateComparisonFormsTest extends ReadingsFixture {
         text; id < 8 and bound = function('strftime', '%Y-%m-%d %H:%M:%f', bound)
         text; id < 8 and (id, due) = (id, function('strftime', '%Y-%m-%d %H:%M:%f', due))
         integer; id < 8 and function('datetime', generated) in (select max(s.generated) over (order by s.id) from Reading s)
+        integer; id < 8 and generated in (select function('datetime', max(s.generated) over (order by s.id)) from Reading s)
         """)
     void keepsConditionsThatRelyOnTheStoredForm(String dateClass, String condition) {
         createDatabase("America/New_York", dateClass);

@@ -360,7 +360,13 @@ record DateExpressions(
 
     /** Returns the time from which an expression's fields are taken. Beside the current time, they share its zone. */
     private String local(SqlAstNode node) {
-        return millis(node, utcText && isTimestamp(Kind.declared(node)) ? localZone : zone(Kind.declared(node)));
+        ZoneId zone = utcText && isTimestamp(Kind.declared(node)) ? localZone : zone(Kind.declared(node));
+        return millis(node, isLocalized(node) ? ZoneId.systemDefault() : zone);
+    }
+
+    /** Returns whether an expression is a call with {@code 'localtime'} that is declared as a local timestamp. */
+    private static boolean isLocalized(SqlAstNode node) {
+        return Kind.declared(node) == Kind.TIMESTAMP && SqliteCalls.isLocalized(node);
     }
 
     /** Returns the milliseconds since 1970 of an expression's local time in a zone. */
@@ -397,6 +403,9 @@ record DateExpressions(
         }
         // A call gets stored milliseconds as text in the zone of the driver's local times.
         ZoneId own = SqliteCalls.isNativeText(node) && storesMillis() ? zone(kind) : textZone(kind);
+        if (isLocalized(node)) {
+            own = ZoneId.systemDefault();
+        }
         String text = DateSql.shift(cut(kind, DateSql.parse(value)), own, zone);
         if (utcText && kind == Kind.TIMESTAMP && !SqliteCalls.isLocalized(node)) {
             String utc = DateSql.shift(DateSql.parse(value), ZoneOffset.UTC, zone);

@@ -11,6 +11,7 @@ import org.hibernate.sql.ast.spi.AbstractSqlAstWalker;
 import org.hibernate.sql.ast.tree.expression.ColumnReference;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.Literal;
+import org.hibernate.sql.ast.tree.expression.SqlSelectionExpression;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +69,8 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
         if (!isConverted(column, text) || !isIndependent(sides.get(1), column)) {
             return null;
         }
-        String bound = "(with q(v) as %s select %s from q)";
-        return range(
-                column, bound.formatted(rows, lower(column, "min(v)")), bound.formatted(rows, upper(column, "max(v)")));
+        String bound = "(with quorlite_rows(v) as %s select %s from quorlite_rows)";
+        return range(column, bound.formatted(rows, lower("min(v)")), bound.formatted(rows, upper(column, "max(v)")));
     }
 
     private void addOrder(List<String> ranges, List<String> texts, int less, int greater) {
@@ -84,7 +84,7 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
         if (sides.get(side) instanceof SelectStatement || !isConverted(column, texts.get(side))) {
             return;
         }
-        String lower = isBound(from, column) ? lower(column, texts.get(from)) : null;
+        String lower = isBound(from, column) ? lower(texts.get(from)) : null;
         String upper = isBound(to, column) ? upper(column, texts.get(to)) : null;
         if (lower != null || upper != null) {
             ranges.add(range(column, lower, upper));
@@ -117,6 +117,11 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
             public void visitColumnReference(ColumnReference reference) {
                 aliases.add(reference.getQualifier());
             }
+
+            @Override
+            public void visitSqlSelectionExpression(SqlSelectionExpression alias) {
+                // The superclass recurses without end, and the select clause has the same columns.
+            }
         });
         return !aliases.contains(column.getColumnReference().getQualifier())
                 && Operands.resultsOf(side)
@@ -130,18 +135,24 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
         String range = lower == null
                 ? stored + "<=" + upper
                 : upper == null ? stored + ">=" + lower : stored + " between " + lower + " and " + upper;
-        // Numbers sort before all text, so an upper bound alone includes them.
-        return dates.storage().isNumeric() && lower != null ? "(%s<'' or %s)".formatted(stored, range) : range;
+        // Numbers sort before all text, so an upper bound alone includes them. SQLite's planner prefers a range
+        // with two ends.
+        return dates.storage().isNumeric() && lower != null
+                ? "(%s between -9e999 and 9e999 or %s)".formatted(stored, range)
+                : range;
     }
 
-    /** Returns a lower bound for stored text, which may lack the zeros of a midnight. */
-    private String lower(Expression column, String text) {
-        return mayShift(column) ? day(text, "'floor','-1 day'", "") : "rtrim(" + text + ",' 0:.')";
+    /**
+     * Returns a lower bound for stored text. With {@code date_class=text}, the comparison may shift that text to
+     * another zone. Otherwise, the text may only lack the zeros of a midnight.
+     */
+    private String lower(String text) {
+        return dates.storage().isNumeric() ? "rtrim(" + text + ",' 0:.')" : day(text, "'floor','-1 day'", "");
     }
 
-    /** Returns an upper bound for stored text, which may continue with zeros, or with a date's time of day. */
+    /** Returns an upper bound for stored text. A stored date may continue with a time of day. */
     private String upper(Expression column, String text) {
-        if (mayShift(column)) {
+        if (!dates.storage().isNumeric()) {
             return day(text, "'+2 days'", "~");
         }
         return (Kind.of(column) == Kind.DATE ? "(substr(%s,1,10)||'~')" : "((%s)||'~')").formatted(text);
@@ -151,15 +162,5 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
     private static String day(String text, String modifiers, String unbounded) {
         return "coalesce(date(substr((%1$s)||'-01-01',1,10)||' 00:00',%2$s),substr(%1$s,1,0)||'%3$s')"
                 .formatted(text, modifiers, unbounded);
-    }
-
-    /** Returns whether the comparison may convert a column's local text to UTC. */
-    private boolean mayShift(Expression column) {
-        return Kind.of(column) == Kind.TIMESTAMP
-                && !dates.storage().isNumeric()
-                && !dates.isInUtc()
-                && Operands.positionsOf(sides).get(0).stream()
-                        .flatMap(Operands::resultsOf)
-                        .anyMatch(value -> SqliteCalls.mentionsNow(value) || SqliteCalls.isCurrent(value));
     }
 }

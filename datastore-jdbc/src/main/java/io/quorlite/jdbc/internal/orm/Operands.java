@@ -55,8 +55,8 @@ final class Operands {
     }
 
     /**
-     * Returns the subqueries of the {@code IN} and {@code ANY} conditions in a {@code WHERE} clause for which null and
-     * false have the same effect.
+     * Returns the subqueries of the {@code IN} and {@code ANY} conditions in a {@code WHERE} or {@code ON} clause for
+     * which null and false have the same effect.
      */
     static Stream<SelectStatement> filtersOf(@Nullable Predicate where) {
         if (where instanceof Junction junction) {

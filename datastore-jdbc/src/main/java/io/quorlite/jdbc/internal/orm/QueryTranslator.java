@@ -259,6 +259,11 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     public void visitQuerySpec(QuerySpec query) {
         mixed.enter(query);
         Operands.filtersOf(query.getWhereClauseRestrictions()).forEach(filters::add);
+        if (query.getFromClause() != null) {
+            query.getFromClause()
+                    .visitTableGroupJoins(
+                            join -> Operands.filtersOf(join.getPredicate()).forEach(filters::add));
+        }
         super.visitQuerySpec(query);
     }
 
@@ -523,9 +528,14 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
         if (operator == (all ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL)) {
             return in(left, value, all, query);
         }
-        return "iif(exists %1$s,%2$s%3$s min(v) from q) %4$s %2$s%3$s max(v) from q) %4$s %3$s iif(count(v)=count(*),%5$s,null) from q),%5$s)"
+        return "iif(exists %1$s,%2$s%3$s min(v) %6$s %4$s %2$s%3$s max(v) %6$s %4$s %3$s iif(count(v)=count(*),%5$s,null) %6$s,%5$s)"
                 .formatted(
-                        rows, value + operator.sqlText(), "(with q(v) as " + rows + " select", all ? "and" : "or", all);
+                        rows,
+                        value + operator.sqlText(),
+                        "(with quorlite_rows(v) as " + rows + " select",
+                        all ? "and" : "or",
+                        all,
+                        "from quorlite_rows)");
     }
 
     /** Overrides Hibernate 6.6, which has this method of the dialect here. */

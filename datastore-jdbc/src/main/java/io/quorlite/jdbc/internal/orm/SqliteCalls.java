@@ -232,8 +232,7 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
     String asText(Expression value, List<Expression> values, @Nullable Kind untyped, boolean inUtc) {
         String stored = dates.operands().apply(value);
         if ((!derivesFromNow(value) && values.stream().anyMatch(this::mayReturnDriversForm))
-                || (value instanceof Over<?> window
-                        && termsOf(window.getExpression()).anyMatch(mixed::includes))) {
+                || isWindowOverText(value)) {
             return stored;
         }
         boolean hasNumber = values.stream()
@@ -261,6 +260,12 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
                         && recognizesUtcText(dates.storage())
                 ? "coalesce(datetime(%s),%s)".formatted(text, stored)
                 : text;
+    }
+
+    /** Returns whether a value is a window function that may return SQLite's text. Its zone cannot be converted. */
+    private boolean isWindowOverText(SqlAstNode value) {
+        return value instanceof Over<?> window
+                && termsOf(window.getExpression()).anyMatch(mixed::includes);
     }
 
     /** Returns whether a call may format a date as the driver stores it, as applications did with release 0.5. */
@@ -344,7 +349,10 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
         return call.getArguments().stream()
                 .map(argument -> {
                     String stored = dates.operands().apply(argument);
-                    if (!(converts || derivesFromNow(argument) || (convertsDates && isJulianMidnight(argument)))) {
+                    if (isWindowOverText(argument)
+                            || !(converts
+                                    || derivesFromNow(argument)
+                                    || (convertsDates && isJulianMidnight(argument)))) {
                         return stored;
                     }
                     String text = dates.text(argument, Kind.of(argument), inUtc);
