@@ -7,10 +7,12 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -156,6 +158,32 @@ class HibernateCallIndexTest extends ReadingsFixture {
                 }
             }
             assertThat(differences).isEmpty();
+        }
+    }
+
+    @Test
+    void evaluatesARandomSubqueryOnce() {
+        try (SessionFactory factory = indexedFactory("UTC", "integer");
+                Session session = factory.openSession()) {
+            String pick =
+                    " (select function('datetime', s.generated) from Reading s where s.id < 16 order by function('random') limit 1)";
+            for (int i = 0; i < 10; i++) {
+                assertThat(idsOf(session, "r.generated in" + pick)).hasSize(1);
+                assertThat(idsOf(session, "r.generated =" + pick)).hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    void keepsAStatementWithManyConversionsBelowTheLimit() {
+        try (SessionFactory factory = indexedFactory("America/New_York", "integer");
+                Session session = factory.openSession()) {
+            List<String> calls =
+                    Collections.nCopies(30, "(select function('datetime', s.mixed) from Reading s where s.id = 2)");
+            for (String separator : List.of(", ", ") or r.mixed in (")) {
+                assertThat(idsOf(session, "r.mixed in (" + String.join(separator, calls) + ")"))
+                        .containsExactly(2);
+            }
         }
     }
 

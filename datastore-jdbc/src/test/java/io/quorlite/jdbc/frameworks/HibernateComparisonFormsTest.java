@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -199,6 +200,21 @@ class HibernateComparisonFormsTest extends ReadingsFixture {
         try (SessionFactory factory = factory(dateClass);
                 Session session = factory.openSession()) {
             assertThat(differingRows(session, "id < 8", condition)).isEmpty();
+        }
+    }
+
+    @Test
+    void readsBothFormsThroughAWindowFunction() {
+        createDatabase("UTC", "integer");
+
+        try (SessionFactory factory = factory("integer");
+                Session session = factory.openSession()) {
+            assertThat(session.createQuery(
+                                    "select function('date', max(mixed) over (partition by id)) from Reading",
+                                    Object.class)
+                            .getResultList())
+                    .hasSize(16)
+                    .doesNotContainNull();
         }
     }
 

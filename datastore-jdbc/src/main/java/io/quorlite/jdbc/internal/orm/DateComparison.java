@@ -24,7 +24,7 @@ record DateComparison(
         DateExpressions dates, MixedDates mixed, SqliteCalls calls, List<Expression> sides, String format) {
 
     /** Returns the SQL, or null if the sides need no conversion. */
-    @Nullable String translate() {
+    @Nullable String translate(IndexBounds bounds) {
         if (sides.stream().anyMatch(this::isGenerated)
                 && sides.stream().allMatch(side -> isGenerated(side) || isConstant(side))) {
             return withGeneratedText();
@@ -32,11 +32,8 @@ record DateComparison(
         if (sides.stream().anyMatch(SqliteCalls::isNativeText)) {
             return readsUtcDay() != null
                     ? converted()
-                    : new IndexBounds(dates, mixed, sides)
-                            .narrow(
-                                    converted(),
-                                    format,
-                                    calls.besideNativeText(sides).toList());
+                    : bounds.narrow(
+                            converted(), format, calls.besideNativeText(sides).toList());
         }
         List<Kind> kinds = sides.stream().map(Kind::of).filter(Objects::nonNull).toList();
         if (kinds.size() < sides.size()) {

@@ -2,15 +2,17 @@ package io.quorlite.jdbc.internal.orm;
 
 import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.hibernate.sql.ast.spi.AbstractSqlAstWalker;
 import org.hibernate.sql.ast.tree.expression.ColumnReference;
 import org.hibernate.sql.ast.tree.expression.Expression;
+import org.hibernate.sql.ast.tree.expression.FunctionExpression;
 import org.hibernate.sql.ast.tree.expression.Literal;
+import org.hibernate.sql.ast.tree.expression.SelfRenderingExpression;
 import org.hibernate.sql.ast.tree.expression.SqlSelectionExpression;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +22,12 @@ import org.jspecify.annotations.Nullable;
  * column. A range includes all stored text that meets the comparison, so the comparison still selects the rows.
  *
  * @param sides the sides of the comparison
+ * @param conversions the number of conversions that the statement's ranges have repeated so far
  */
-record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sides) {
+record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sides, AtomicInteger conversions) {
+    /** The conversions that one statement's ranges may repeat. Each may list the transitions of a time zone. */
+    private static final int CONVERSIONS_MAX = 6;
+
     /** The longest {@code IN} list that gets a range for each item. SQLite limits the depth of an expression. */
     private static final int ITEMS_MAX = 100;
 
@@ -54,7 +60,9 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
             }
             default -> {}
         }
-        return ranges.isEmpty() ? comparison : "(" + String.join(" and ", ranges) + " and " + comparison + ")";
+        return ranges.isEmpty() || !reserveConversions()
+                ? comparison
+                : "(" + String.join(" and ", ranges) + " and " + comparison + ")";
     }
 
     /**
@@ -66,7 +74,7 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
      */
     @Nullable String spanOfRows(String text, String rows) {
         Expression column = sides.get(0);
-        if (!isConverted(column, text) || !isIndependent(sides.get(1), column)) {
+        if (!isConverted(column, text) || !isIndependent(sides.get(1), column) || !reserveConversions()) {
             return null;
         }
         String bound = "(with quorlite_rows(v) as %s select %s from quorlite_rows)";
@@ -109,21 +117,49 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
                         : kind == Kind.DATE || DateExpressions.isTimestamp(kind));
     }
 
-    /** Returns whether a side is text that SQLite can compute before it reads the column's row. */
-    private static boolean isIndependent(Expression side, Expression column) {
-        Set<String> aliases = new HashSet<>();
+    /** Counts the conversions that the ranges repeat, or returns false if the statement might become too long. */
+    private boolean reserveConversions() {
+        long calls = sides.stream()
+                .flatMap(side -> nodesOf(side).stream())
+                .filter(node ->
+                        SqliteCalls.isNativeText(node) && DateExpressions.hasDateArgument((FunctionExpression) node))
+                .count();
+        int count = (int) Math.max(1, calls);
+        boolean fits = conversions.get() + count <= CONVERSIONS_MAX;
+        conversions.addAndGet(fits ? count : 0);
+        return fits;
+    }
+
+    /** Returns the columns and the functions of a side, at any depth. */
+    private static List<Expression> nodesOf(Expression side) {
+        List<Expression> nodes = new ArrayList<>();
         side.accept(new AbstractSqlAstWalker() {
             @Override
-            public void visitColumnReference(ColumnReference reference) {
-                aliases.add(reference.getQualifier());
+            public void visitColumnReference(ColumnReference column) {
+                nodes.add(column);
+            }
+
+            @Override
+            public void visitSelfRenderingExpression(SelfRenderingExpression call) {
+                nodes.add(call);
+                super.visitSelfRenderingExpression(call);
             }
 
             @Override
             public void visitSqlSelectionExpression(SqlSelectionExpression alias) {
-                // The superclass recurses without end, and the select clause has the same columns.
+                // The superclass recurses without end, and the select clause has the same nodes.
             }
         });
-        return !aliases.contains(column.getColumnReference().getQualifier())
+        return nodes;
+    }
+
+    /** Returns whether a side is text that SQLite can compute repeatedly, and before it reads the column's row. */
+    private static boolean isIndependent(Expression side, Expression column) {
+        String alias = column.getColumnReference().getQualifier();
+        return nodesOf(side).stream()
+                        .noneMatch(node -> node instanceof ColumnReference other
+                                ? Objects.equals(other.getQualifier(), alias)
+                                : DateExpressions.nameOf(node).matches("(?i)rand.*|sql"))
                 && Operands.resultsOf(side)
                         .noneMatch(value -> value instanceof Literal literal
                                 && literal.getLiteralValue() instanceof Number number

@@ -7,6 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,10 +33,16 @@ final class NestedCalls {
     /** The SQL of each marked call, current time and selection of a subquery. */
     private final Map<SqlAstNode, Supplier<String>> marked = new IdentityHashMap<>();
 
+    private final AtomicInteger repeatedConversions = new AtomicInteger();
+
     NestedCalls(SqliteCalls calls) {
         this.calls = calls;
         dates = calls.dates();
         mixed = calls.mixed();
+    }
+
+    IndexBounds boundsOf(List<Expression> sides) {
+        return new IndexBounds(dates, mixed, sides, repeatedConversions);
     }
 
     static boolean yieldsCall(Expression side) {
@@ -67,13 +74,13 @@ final class NestedCalls {
     @Nullable String compare(List<Expression> sides, String format) {
         List<Expression> values = valuesOf(sides);
         if (!(isNested(sides) || isIso() || (sides.size() > 2 && isLocalTime(values))) || !markComparisons(sides)) {
-            return new DateComparison(dates, mixed, calls, sides, format).translate();
+            return new DateComparison(dates, mixed, calls, sides, format).translate(boundsOf(sides));
         }
         List<List<String>> texts = sidesAsText(sides);
         // A select list takes a tuple's items without parentheses.
         String sql = format.replaceAll("(?<!select )%s", "(%s)")
                 .formatted(texts.stream().map(row -> String.join(",", row)).toArray());
-        return new IndexBounds(dates, mixed, sides)
+        return boundsOf(sides)
                 .narrow(sql, format, texts.stream().map(row -> row.get(0)).toList());
     }
 

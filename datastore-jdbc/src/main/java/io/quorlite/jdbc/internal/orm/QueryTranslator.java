@@ -504,7 +504,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     private String in(Expression tested, String value, boolean isNegated, SelectStatement query) {
         String sql = value + (isNegated ? " not in " : " in ") + rowsOf(query);
         String span = !isNegated && filters.contains(query)
-                ? new IndexBounds(dates, mixed, List.of(tested, query)).spanOfRows(value, rowsOf(query))
+                ? calls.boundsOf(List.of(tested, query)).spanOfRows(value, rowsOf(query))
                 : null;
         return span == null ? sql : "(" + span + " and " + sql + ")";
     }

@@ -262,7 +262,7 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
                 : text;
     }
 
-    /** Returns whether a value is a window function that may return SQLite's text. Its zone cannot be converted. */
+    /** Returns whether a value is a window function that may return SQLite's text. */
     private boolean isWindowOverText(SqlAstNode value) {
         return value instanceof Over<?> window
                 && termsOf(window.getExpression()).anyMatch(mixed::includes);
@@ -349,7 +349,8 @@ record SqliteCalls(DateExpressions dates, MixedDates mixed, DateColumns columns)
         return call.getArguments().stream()
                 .map(argument -> {
                     String stored = dates.operands().apply(argument);
-                    if (isWindowOverText(argument)
+                    if ((isWindowOverText(argument)
+                                    && !dates.localZone().getRules().isFixedOffset())
                             || !(converts
                                     || derivesFromNow(argument)
                                     || (convertsDates && isJulianMidnight(argument)))) {
