@@ -4,6 +4,7 @@ import io.quorlite.faults.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 
 /**
@@ -48,6 +49,12 @@ public final class LoopDisk implements AutoCloseable {
                 mount + " to be unmounted",
                 Duration.ofSeconds(10),
                 () -> Commands.succeeds("umount", mount.toString()));
+        if (!Commands.run("losetup", "--associated", image.toString()).isBlank()) {
+            // Another mount namespace still holds the stopped file system, and a mount of the same file would reuse it.
+            Path copy = Path.of(image + ".copy");
+            Commands.run("cp", "--sparse=always", image.toString(), copy.toString());
+            Files.move(copy, image, StandardCopyOption.REPLACE_EXISTING);
+        }
         mount();
     }
 
