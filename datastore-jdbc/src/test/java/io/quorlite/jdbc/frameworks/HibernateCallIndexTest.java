@@ -170,6 +170,12 @@ class HibernateCallIndexTest extends ReadingsFixture {
             for (int i = 0; i < 10; i++) {
                 assertThat(idsOf(session, "r.generated in" + pick)).hasSize(1);
                 assertThat(idsOf(session, "r.generated =" + pick)).hasSize(1);
+                assertThat(session.createQuery(
+                                        "with x as not materialized (select s.generated g from Reading s where s.id < 16 order by function('random') limit 1)"
+                                                + " select id from Reading where generated in (select function('datetime', y.g) from x y)",
+                                        Integer.class)
+                                .getResultList())
+                        .hasSize(1);
             }
         }
     }
@@ -180,6 +186,12 @@ class HibernateCallIndexTest extends ReadingsFixture {
                 Session session = factory.openSession()) {
             List<String> calls =
                     Collections.nCopies(30, "(select function('datetime', s.mixed) from Reading s where s.id = 2)");
+            String terms = " or hour(s.mixed) = 99".repeat(30);
+            assertThat(idsOf(
+                            session,
+                            "r.mixed in (select function('datetime', s.mixed) from Reading s where s.id = 2" + terms
+                                    + ")"))
+                    .containsExactly(2);
             for (String separator : List.of(", ", ") or r.mixed in (")) {
                 assertThat(idsOf(session, "r.mixed in (" + String.join(separator, calls) + ")"))
                         .containsExactly(2);

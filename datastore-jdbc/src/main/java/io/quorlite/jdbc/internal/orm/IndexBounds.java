@@ -4,13 +4,12 @@ import io.quorlite.jdbc.internal.orm.DateExpressions.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.hibernate.sql.ast.spi.AbstractSqlAstWalker;
 import org.hibernate.sql.ast.tree.expression.ColumnReference;
 import org.hibernate.sql.ast.tree.expression.Expression;
-import org.hibernate.sql.ast.tree.expression.FunctionExpression;
 import org.hibernate.sql.ast.tree.expression.Literal;
 import org.hibernate.sql.ast.tree.expression.SelfRenderingExpression;
 import org.hibernate.sql.ast.tree.expression.SqlSelectionExpression;
@@ -22,12 +21,9 @@ import org.jspecify.annotations.Nullable;
  * column. A range includes all stored text that meets the comparison, so the comparison still selects the rows.
  *
  * @param sides the sides of the comparison
- * @param conversions the number of conversions that the statement's ranges have repeated so far
+ * @param optional returns the SQL that stands for a range within the {@link RangeBudget}
  */
-record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sides, AtomicInteger conversions) {
-    /** The conversions that one statement's ranges may repeat. Each may list the transitions of a time zone. */
-    private static final int CONVERSIONS_MAX = 6;
-
+record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sides, UnaryOperator<String> optional) {
     /** The longest {@code IN} list that gets a range for each item. SQLite limits the depth of an expression. */
     private static final int ITEMS_MAX = 100;
 
@@ -60,9 +56,9 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
             }
             default -> {}
         }
-        return ranges.isEmpty() || !reserveConversions()
+        return ranges.isEmpty()
                 ? comparison
-                : "(" + String.join(" and ", ranges) + " and " + comparison + ")";
+                : "(" + optional.apply(String.join(" and ", ranges)) + " and " + comparison + ")";
     }
 
     /**
@@ -74,11 +70,12 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
      */
     @Nullable String spanOfRows(String text, String rows) {
         Expression column = sides.get(0);
-        if (!isConverted(column, text) || !isIndependent(sides.get(1), column) || !reserveConversions()) {
+        if (!isConverted(column, text) || !isIndependent(sides.get(1), column)) {
             return null;
         }
         String bound = "(with quorlite_rows(v) as %s select %s from quorlite_rows)";
-        return range(column, bound.formatted(rows, lower("min(v)")), bound.formatted(rows, upper(column, "max(v)")));
+        return optional.apply(
+                range(column, bound.formatted(rows, lower("min(v)")), bound.formatted(rows, upper(column, "max(v)"))));
     }
 
     private void addOrder(List<String> ranges, List<String> texts, int less, int greater) {
@@ -115,19 +112,6 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
                 && (dates.storage().isNumeric()
                         ? mixed.includes(value) || mixed.wasEmpty(value)
                         : kind == Kind.DATE || DateExpressions.isTimestamp(kind));
-    }
-
-    /** Counts the conversions that the ranges repeat, or returns false if the statement might become too long. */
-    private boolean reserveConversions() {
-        long calls = sides.stream()
-                .flatMap(side -> nodesOf(side).stream())
-                .filter(node ->
-                        SqliteCalls.isNativeText(node) && DateExpressions.hasDateArgument((FunctionExpression) node))
-                .count();
-        int count = (int) Math.max(1, calls);
-        boolean fits = conversions.get() + count <= CONVERSIONS_MAX;
-        conversions.addAndGet(fits ? count : 0);
-        return fits;
     }
 
     /** Returns the columns and the functions of a side, at any depth. */

@@ -7,8 +7,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
@@ -33,16 +33,17 @@ final class NestedCalls {
     /** The SQL of each marked call, current time and selection of a subquery. */
     private final Map<SqlAstNode, Supplier<String>> marked = new IdentityHashMap<>();
 
-    private final AtomicInteger repeatedConversions = new AtomicInteger();
+    private final UnaryOperator<String> optional;
 
-    NestedCalls(SqliteCalls calls) {
+    NestedCalls(SqliteCalls calls, UnaryOperator<String> optional) {
+        this.optional = optional;
         this.calls = calls;
         dates = calls.dates();
         mixed = calls.mixed();
     }
 
     IndexBounds boundsOf(List<Expression> sides) {
-        return new IndexBounds(dates, mixed, sides, repeatedConversions);
+        return new IndexBounds(dates, mixed, sides, optional);
     }
 
     static boolean yieldsCall(Expression side) {

@@ -24,6 +24,7 @@ import org.hibernate.sql.ast.tree.AbstractUpdateOrDeleteStatement;
 import org.hibernate.sql.ast.tree.MutationStatement;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.Statement;
+import org.hibernate.sql.ast.tree.cte.CteMaterialization;
 import org.hibernate.sql.ast.tree.expression.AggregateFunctionExpression;
 import org.hibernate.sql.ast.tree.expression.Any;
 import org.hibernate.sql.ast.tree.expression.BinaryArithmeticExpression;
@@ -86,6 +87,7 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     /** The {@linkplain DateColumns#name name} of the date column that receives each assigned value. */
     private final Map<SqlAstNode, String> targets = new IdentityHashMap<>();
 
+    private final RangeBudget ranges = new RangeBudget();
     private final Statement statement;
     private final DateColumns columns;
     private final DateExpressions dates;
@@ -108,7 +110,9 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 false,
                 mixed::hasMixedTable);
         sqlite = new SqliteCalls(dates, mixed, columns);
-        calls = new NestedCalls(sqlite);
+        calls = new NestedCalls(
+                sqlite,
+                range -> operand(walker -> ranges.append(() -> append(range), getSqlBuffer(), getParameterBinders())));
         lists = new CallLists(dates, calls);
         if (statement instanceof MutationStatement mutation) {
             mixed.enter(mutation.getTargetTable());
@@ -265,6 +269,14 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                             join -> Operands.filtersOf(join.getPredicate()).forEach(filters::add));
         }
         super.visitQuerySpec(query);
+    }
+
+    @Override
+    protected void renderMaterializationHint(CteMaterialization hint) {
+        if (hint == CteMaterialization.NOT_MATERIALIZED) {
+            ranges.exhaust(); // each copy of a bound would evaluate the table again, possibly to other rows
+        }
+        super.renderMaterializationHint(hint);
     }
 
     @Override
