@@ -192,6 +192,10 @@ class HibernateCallIndexTest extends ReadingsFixture {
                             "r.mixed in (select function('datetime', s.mixed) from Reading s where s.id = 2" + terms
                                     + ")"))
                     .containsExactly(2);
+            String oversized =
+                    "r.mixed in (select function('datetime', s.mixed) from Reading s where s.id = 2" + terms + ")";
+            assertThat(planOf(session, oversized + " and r.due = function('date', 'now')"))
+                    .contains("by_due");
             for (String separator : List.of(", ", ") or r.mixed in (")) {
                 assertThat(idsOf(session, "r.mixed in (" + String.join(separator, calls) + ")"))
                         .containsExactly(2);

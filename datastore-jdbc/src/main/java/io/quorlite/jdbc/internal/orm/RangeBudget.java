@@ -10,11 +10,15 @@ final class RangeBudget {
     private static final int CHARACTERS_MAX = 100_000;
     private static final int CHARACTERS_PER_PARAMETER = 50;
 
+    /** The charge for an omitted range, which limits the work that nested subqueries waste. */
+    private static final int CHARACTERS_PER_OMISSION = CHARACTERS_MAX / 4;
+
     private long spent;
+    private boolean isExhausted;
 
     /** Omits all further ranges. */
     void exhaust() {
-        spent = CHARACTERS_MAX;
+        isExhausted = true;
     }
 
     /**
@@ -26,11 +30,12 @@ final class RangeBudget {
         int length = sql.length();
         int count = parameters.size();
         long before = spent; // a range may enclose other ranges
-        if (before < CHARACTERS_MAX) {
+        if (!isExhausted && before < CHARACTERS_MAX) {
             range.run();
             spent = before + sql.length() - length + (long) CHARACTERS_PER_PARAMETER * (parameters.size() - count);
         }
-        if (spent >= CHARACTERS_MAX) {
+        if (isExhausted || spent >= CHARACTERS_MAX) {
+            spent = before + CHARACTERS_PER_OMISSION;
             sql.setLength(length);
             parameters.subList(count, parameters.size()).clear();
             sql.append('1');
