@@ -35,6 +35,7 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
      */
     String narrow(String comparison, String format, List<String> texts) {
         List<String> ranges = new ArrayList<>();
+        // The format without its placeholders is the operator.
         switch (format.replaceAll("%s,?", "").strip()) {
             case "<", "<=" -> addOrder(ranges, texts, 0, 1);
             case ">", ">=" -> addOrder(ranges, texts, 1, 0);
@@ -54,7 +55,7 @@ record IndexBounds(DateExpressions dates, MixedDates mixed, List<Expression> sid
                     ranges.add(items.stream().collect(Collectors.joining(" or ", "(", ")")));
                 }
             }
-            default -> {}
+            default -> {} // no range is implied by a negation, or known for another operator
         }
         return ranges.isEmpty()
                 ? comparison

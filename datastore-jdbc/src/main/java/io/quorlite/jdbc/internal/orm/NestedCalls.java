@@ -33,6 +33,7 @@ final class NestedCalls {
     /** The SQL of each marked call, current time and selection of a subquery. */
     private final Map<SqlAstNode, Supplier<String>> marked = new IdentityHashMap<>();
 
+    /** Returns the SQL that stands for a range within the {@link RangeBudget}. */
     private final UnaryOperator<String> optional;
 
     NestedCalls(SqliteCalls calls, UnaryOperator<String> optional) {
