@@ -28,8 +28,11 @@ public final class LeaderKill implements Callable<Integer> {
 
     @Option(
             names = "--etcd",
-            description = "Sets the path of the etcd executable. Without it, only Quorlite is measured.")
+            description = "Sets the etcd executable to measure (default: Debian's, which .ci/install-etcd unpacks).")
     private @Nullable Path etcd;
+
+    @Option(names = "--default-etcd", hidden = true)
+    private @Nullable Path defaultEtcd;
 
     @Option(
             names = "--kills",
@@ -48,8 +51,9 @@ public final class LeaderKill implements Callable<Integer> {
         List<ServerGroup> groups = new ArrayList<>();
         Path launcher = root.resolve("node-agent/bin/node-agent");
         groups.add(new ServerGroup(ServerGroup.Kind.QUORLITE, launcher, data.resolve("quorlite"), MEMBERS, List.of()));
-        if (etcd != null) {
-            groups.add(new ServerGroup(ServerGroup.Kind.ETCD, etcd, data.resolve("etcd"), MEMBERS, List.of()));
+        Path other = etcd != null ? etcd : defaultEtcd;
+        if (other != null) {
+            groups.add(new ServerGroup(ServerGroup.Kind.ETCD, other, data.resolve("etcd"), MEMBERS, List.of()));
         }
         new LeaderLoss(groups, kills).run();
         Files.deleteIfExists(data); // each group has deleted its own data
