@@ -146,6 +146,13 @@ public final class VersionKeeper implements MemberBelongings {
         return reported && version.exists() && !founding.getAsBoolean() && versionPoll.isIdle();
     }
 
+    /** Passes the stored cluster version, if there is one, to the listener without waiting for a {@link #tick}. */
+    public void reportVersion() {
+        if (version.exists()) {
+            versionListener.accept(version.get());
+        }
+    }
+
     /**
      * Fails any pending attempt to raise the cluster version with {@code reason}. Called when this member can no longer
      * change the cluster metadata.

@@ -517,6 +517,7 @@ public final class MemberNode implements AutoCloseable {
         boolean logMayBeWriting =
                 !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
         step(failures, () -> stopServing(ExceptionMapper.stopped()));
+        step(failures, versionKeeper::reportVersion); // the version may have been applied since the last tick
         step(failures, () -> endWatches(logMayBeWriting));
         step(failures, sql.leaderSessions()::close);
         step(failures, sql.replicas()::close);

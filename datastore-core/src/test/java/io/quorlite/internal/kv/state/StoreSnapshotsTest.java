@@ -101,6 +101,23 @@ class StoreSnapshotsTest {
         }
     }
 
+    /** Only a member with directory format 2 may replace a corrupt database at its next start. */
+    @Test
+    @Full
+    void memberThatClosesRightAfterFoundingRecordsTheDirectoryFormat() throws Exception {
+        for (int round = 0; round < 5; round++) {
+            Path root = Files.createDirectory(temp.resolve("round" + round));
+            try (LoopbackCluster cluster = new LoopbackCluster(root, settings -> {}).startAll()) {
+                int follower = cluster.follower();
+                await(
+                        "the cluster's version",
+                        () -> cluster.member(follower).version().isAtLeast(0, 2));
+                cluster.stop(follower);
+                assertThat(root.resolve("n" + follower + "/VERSION")).content().contains("2");
+            }
+        }
+    }
+
     /** The SQL databases are installed first, so a crash after that leaves them ahead of the keys. */
     @Test
     @Full
