@@ -5,7 +5,6 @@ import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
-import java.util.List;
 
 /**
  * Keeps the {@link Peers} file of a node without a cluster CA, so that the node does not restore a second cluster after
@@ -14,21 +13,21 @@ import java.util.List;
 final class PeerRecorder implements Runnable {
     private final DataFolder folder;
     private final Datastore store;
-    private List<Peers.Peer> recorded;
+    private Peers recorded;
 
     PeerRecorder(DataFolder folder, Datastore store) throws IOException {
         this.folder = folder;
         this.store = store;
-        this.recorded = Peers.read(folder).others();
+        this.recorded = Peers.read(folder);
     }
 
     @Override
     public void run() {
         try {
-            Peers now = Peers.of(store);
-            if (!now.others().equals(recorded)) {
+            Peers now = Peers.of(store, recorded);
+            if (!now.others().equals(recorded.others())) {
                 now.write(folder);
-                recorded = now.others();
+                recorded = now;
             }
         } catch (IOException | DatastoreException e) {
             Loggers.getLogger(PeerRecorder.class).debug("cannot record the peers yet", e);

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,11 @@ public record Peers(String clusterId, List<Peer> others) {
         }
     }
 
-    static Peers of(Datastore store) {
+    /**
+     * Returns the store's current peers. After a crash, the store lacks recent records until it has applied its log
+     * again, so a member without a record keeps the admin address that {@code cached} has.
+     */
+    static Peers of(Datastore store, Peers cached) {
         long self = store.status().replication().memberId();
         Revocations revocations = new Revocations(store.system(), InstantSource.system());
         return new Peers(
@@ -64,18 +69,22 @@ public record Peers(String clusterId, List<Peer> others) {
                 store.members().stream()
                         .filter(member -> member.id() != self
                                 && revocations.revokedSince(member.id()).isEmpty())
-                        .map(member -> peer(store, member))
+                        .map(member -> peer(store, member, cached))
                         .toList());
     }
 
-    private static Peer peer(Datastore store, Member member) {
-        String admin = store.system()
-                .get(NodeRecord.recordName(member.id()))
-                .map(NodeRecord::decode)
-                .map(NodeRecord::admin)
-                .orElse(null);
-        return new Peer(
-                NodeRecord.hex(member.id()), member.name(), member.peerAddress().toString(), admin);
+    private static Peer peer(Datastore store, Member member, Peers cached) {
+        String id = NodeRecord.hex(member.id());
+        String peer = member.peerAddress().toString();
+        Optional<NodeRecord> record =
+                store.system().get(NodeRecord.recordName(member.id())).map(NodeRecord::decode);
+        Optional<String> admin = record.isPresent()
+                ? record.map(NodeRecord::admin)
+                : cached.others.stream()
+                        .filter(other -> other.id.equals(id) && other.peer.equals(peer))
+                        .findAny()
+                        .map(Peer::admin);
+        return new Peer(id, member.name(), peer, admin.orElse(null));
     }
 
     /**

@@ -17,8 +17,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
@@ -51,6 +53,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
     private final CompletableFuture<Void> replaced = new CompletableFuture<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("old-cluster"));
+    private final AtomicBoolean updateQueued = new AtomicBoolean();
 
     private Peers known; // this and the following fields are accessed only by the polling thread
     private int leaderless;
@@ -110,6 +113,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
     static ReplacedClusterGuard watch(DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck)
             throws IOException {
         ReplacedClusterGuard watch = new ReplacedClusterGuard(folder, store, splitBrainCheck, Peers.read(folder));
+        store.system().listen(watch::recordsChanged);
         var unused = watch.thread.scheduleWithFixedDelay(watch::checkAndLog, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         return watch;
     }
@@ -132,12 +136,36 @@ final class ReplacedClusterGuard implements AutoCloseable {
         }
     }
 
-    private void check() throws IOException, InterruptedException {
-        Peers now = Peers.of(store);
+    /** Updates the file {@code peers} before the next poll, because a rejoin after a crash needs the addresses. */
+    private void recordsChanged() {
+        if (!updateQueued.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            thread.execute(() -> {
+                updateQueued.set(false);
+                try {
+                    updatePeers();
+                } catch (IOException | RuntimeException e) {
+                    LOG.debug("cannot record the peers; the next poll retries", e);
+                }
+            });
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("not recording the peers: the node is stopping");
+        }
+    }
+
+    private void updatePeers() throws IOException {
+        Peers now = Peers.of(store, known);
         if (!now.equals(known)) {
             now.write(folder);
             known = now;
         }
+    }
+
+    private void check() throws IOException, InterruptedException {
+        updatePeers();
+        Peers now = known;
         if (store.status().replication().leaderId() != 0) {
             leaderless = 0;
             warnOfSplitBrain(now);

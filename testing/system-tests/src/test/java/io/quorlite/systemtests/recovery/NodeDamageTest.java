@@ -7,6 +7,8 @@ import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.storage.files.DataFile;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.EtcdClients;
@@ -169,7 +171,9 @@ class NodeDamageTest {
             Files.delete(node.directory().resolve("VERSION"));
             node.ok("start");
         } else {
-            assertThat(cluster.nodes()).as(advice).hasSize(1);
+            assertThat(cluster.nodes())
+                    .as("%s%s", advice, Peers.read(new DataFolder(node.directory())))
+                    .hasSize(1);
             assertThat(kind).as(advice).matches("db/.*|raft/log/N.segment");
             assertThat(advice).contains("recover salvage");
             node.run("stop", "--yes");
