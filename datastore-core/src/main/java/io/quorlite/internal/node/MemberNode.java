@@ -517,8 +517,10 @@ public final class MemberNode implements AutoCloseable {
         boolean logMayBeWriting =
                 !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
         step(failures, () -> stopServing(ExceptionMapper.stopped()));
-        step(failures, versionKeeper::reportVersion); // the version may have been applied since the last tick
         step(failures, () -> endWatches(logMayBeWriting));
+        if (!logMayBeWriting) {
+            step(failures, versionKeeper::reportVersion); // the version may have been applied since the last tick
+        }
         step(failures, sql.leaderSessions()::close);
         step(failures, sql.replicas()::close);
         step(failures, threads::close);

@@ -113,7 +113,7 @@ class StoreSnapshotsTest {
                         "the cluster's version",
                         () -> cluster.member(follower).version().isAtLeast(0, 2));
                 cluster.stop(follower);
-                assertThat(root.resolve("n" + follower + "/VERSION")).content().contains("2");
+                assertThat(root.resolve("n" + follower + "/VERSION")).content().isEqualTo("quorlite 2\n");
             }
         }
     }

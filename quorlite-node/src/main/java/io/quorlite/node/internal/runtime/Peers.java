@@ -58,14 +58,19 @@ public record Peers(String clusterId, List<Peer> others) {
     }
 
     /**
-     * Returns the store's current peers. After a crash, the store lacks recent records until it has applied its log
-     * again, so a member without a record keeps the admin address that {@code cached} has.
+     * Returns the store's current peers. If a member's record is missing, for example while the log is replayed, uses
+     * the admin address in {@code cached}. Returns {@code cached} if it is for the same cluster and the store's members
+     * do not include this member, as during a rejoin.
      */
     static Peers of(Datastore store, Peers cached) {
         long self = store.status().replication().memberId();
+        String clusterId = NodeRecord.hex(store.status().clusterId());
+        if (clusterId.equals(cached.clusterId) && store.members().stream().noneMatch(member -> member.id() == self)) {
+            return cached;
+        }
         Revocations revocations = new Revocations(store.system(), InstantSource.system());
         return new Peers(
-                NodeRecord.hex(store.status().clusterId()),
+                clusterId,
                 store.members().stream()
                         .filter(member -> member.id() != self
                                 && revocations.revokedSince(member.id()).isEmpty())

@@ -33,6 +33,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
     private static final Logger LOG = Loggers.getLogger(ReplacedClusterGuard.class);
     private static final String MARKER = DataFile.CLUSTER_OVER.fileName();
     private static final long POLL_MILLIS = 2_000;
+    private static final long CLOSE_MILLIS = 1_000;
     /**
      * The number of consecutive polls that must find no leader before this node asks its peers whether one has formed a
      * new cluster. A normal election finishes within that time.
@@ -55,7 +56,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("old-cluster"));
     private final AtomicBoolean updateQueued = new AtomicBoolean();
 
-    private Peers known; // this and the following fields are accessed only by the polling thread
+    private Peers known; // this and the following fields are accessed by one thread at a time
     private int leaderless;
     private int pollsUntilWarning;
 
@@ -136,7 +137,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
         }
     }
 
-    /** Updates the file {@code peers} before the next poll, because a rejoin after a crash needs the addresses. */
+    /** Schedules an update of the file {@code peers}, because a rejoin after a crash needs the addresses. */
     private void recordsChanged() {
         if (!updateQueued.compareAndSet(false, true)) {
             return;
@@ -207,5 +208,14 @@ final class ReplacedClusterGuard implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+        try {
+            if (thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS) && !replaced.isDone()) {
+                updatePeers(); // the shutdown may have dropped or interrupted an update
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot record the peers at the stop", e);
+        }
     }
 }
