@@ -1,5 +1,6 @@
 package io.quorlite.internal.kv.state;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.Datastore;
@@ -72,12 +73,15 @@ final class DefragmentationTest {
     }
 
     @Test
-    void shrinksFilesToSizeOfData() throws IOException {
-        long before = onDisk();
+    void shrinksFilesToSizeOfData() throws Exception {
+        // A new member writes its release and the cluster version in the background, which would grow the WAL again.
+        await("the member's own records", () -> store.system().list("version/").size() == 2);
 
         DefragmentResult given = store.defragment(LONG).join();
 
-        assertThat(given).isEqualTo(new DefragmentResult(before, onDisk(), true));
+        // A background checkpoint may change the earlier size, so the test cannot measure that size exactly.
+        assertThat(given.bytesBefore()).isGreaterThan(KEYS * 500);
+        assertThat(given).isEqualTo(new DefragmentResult(given.bytesBefore(), onDisk(), true));
         assertThat(onDisk()).isLessThan(KEYS / 2 * 500 * 2);
         assertThat(store.status().databaseBytes()).isEqualTo(store.status().databaseBytesInUse());
         assertThat(store.counts().defragmentations().total()).isEqualTo(1);
