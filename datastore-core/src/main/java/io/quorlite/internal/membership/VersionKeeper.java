@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /**
  * Publishes this member's release and maintains the cluster version. It sets a new cluster's initial version, and
- * raises the version on request if all members run this release. Thread-safe; no method blocks.
+ * raises the version on request if all members run this release. Thread-safe; only the version listener may block.
  */
 public final class VersionKeeper implements MemberBelongings {
     public static final long TICK_MILLIS = 100;
@@ -135,7 +135,7 @@ public final class VersionKeeper implements MemberBelongings {
         }
         boolean reported = publishRelease(self);
         if (version.exists()) {
-            versionListener.accept(version.get());
+            reportVersion();
         } else if (founding.getAsBoolean() && (status.isLeader() || version.isSoleFounder())) {
             initialVersion.poll();
         }
@@ -146,7 +146,10 @@ public final class VersionKeeper implements MemberBelongings {
         return reported && version.exists() && !founding.getAsBoolean() && versionPoll.isIdle();
     }
 
-    /** Passes the stored cluster version, if there is one, to the listener without waiting for a {@link #tick}. */
+    /**
+     * Passes the stored cluster version, if there is one, to the listener without waiting for a {@link #tick}. Any
+     * thread may call it.
+     */
     public void reportVersion() {
         if (version.exists()) {
             versionListener.accept(version.get());

@@ -286,6 +286,9 @@ public final class MemberNode implements AutoCloseable {
             terminated.completeExceptionally(cause);
         });
         records.listen(this::versionMayHaveChanged);
+        // Records the directory format on the apply thread, because the process may stop before the next tick. The
+        // write happens only when the cluster version is first set or leaves 0.1.
+        records.listen(versionKeeper::reportVersion);
         sql.replicas().begin();
         MemberCandidacy candidacy = new MemberCandidacy(this);
         logParts.replication().publishCandidacy(candidacy::current);
@@ -518,9 +521,6 @@ public final class MemberNode implements AutoCloseable {
                 !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
         step(failures, () -> stopServing(ExceptionMapper.stopped()));
         step(failures, () -> endWatches(logMayBeWriting));
-        if (!logMayBeWriting) {
-            step(failures, versionKeeper::reportVersion); // the version may have been applied since the last tick
-        }
         step(failures, sql.leaderSessions()::close);
         step(failures, sql.replicas()::close);
         step(failures, threads::close);

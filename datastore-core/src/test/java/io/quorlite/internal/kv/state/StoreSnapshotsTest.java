@@ -7,6 +7,7 @@ import static io.quorlite.datastore.TestSqlClient.values;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
@@ -14,6 +15,8 @@ import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
 import io.quorlite.internal.node.StoreReplica;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -22,10 +25,12 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,16 +109,26 @@ class StoreSnapshotsTest {
     /** Only a member with directory format 2 may replace a corrupt database at its next start. */
     @Test
     @Full
-    void memberThatClosesRightAfterFoundingRecordsTheDirectoryFormat() throws Exception {
-        for (int round = 0; round < 5; round++) {
-            Path root = Files.createDirectory(temp.resolve("round" + round));
-            try (LoopbackCluster cluster = new LoopbackCluster(root, settings -> {}).startAll()) {
-                int follower = cluster.follower();
-                await(
-                        "the cluster's version",
-                        () -> cluster.member(follower).version().isAtLeast(0, 2));
-                cluster.stop(follower);
-                assertThat(root.resolve("n" + follower + "/VERSION")).content().isEqualTo("quorlite 2\n");
+    void recordsDirectoryFormatWhileApplyingClusterVersion() throws Exception {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {})) {
+            List<CompletableFuture<String>> formats = new ArrayList<>();
+            for (int i = 0; i < LoopbackCluster.SIZE; i++) {
+                Datastore member = cluster.start(i);
+                Path file = temp.resolve("n" + i + "/VERSION");
+                CompletableFuture<String> format = new CompletableFuture<>();
+                formats.add(format);
+                member.system().listen(() -> {
+                    if (member.version().isAtLeast(0, 2)) {
+                        format.complete(contentOf(file.toFile()));
+                    }
+                });
+            }
+            Datastore leader = cluster.member(cluster.leader());
+            await("the cluster's version", () -> leader.version().isAtLeast(0, 2));
+            // This change calls any listener that was registered only after the version was applied.
+            get(leader.system().commit(SystemTxn.put("test", Bytes.utf8("x"))));
+            for (CompletableFuture<String> format : formats) {
+                assertThat(get(format)).isEqualTo("quorlite 2\n");
             }
         }
     }
