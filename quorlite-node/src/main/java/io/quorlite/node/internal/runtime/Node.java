@@ -181,9 +181,7 @@ public final class Node implements AutoCloseable {
         ActivityLog activity = components.add(
                 ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         status.reportFsyncs(activity::fsyncs);
-        if (security == null) {
-            activity.repeat(new PeerRecorder(folder, store));
-        }
+        PeerRecorder peers = components.add(PeerRecorder.start(folder, store));
         activity.repeat(server.usage().counters()::tick);
         activity.repeat(() -> status.space().newWarning().ifPresent(text -> activity.record(Event.Kind.TROUBLE, text)));
         BackupRoute backups = new BackupRoute(
@@ -205,7 +203,7 @@ public final class Node implements AutoCloseable {
         AdminServer admin = components.add(new AdminServer(routes));
         CompletableFuture<Void> replaced = new CompletableFuture<>();
         if (security != null && admissions != null) {
-            replaced = components.add(security.watchOldCluster(store)).replaced();
+            replaced = components.add(security.watchOldCluster(store, peers)).replaced();
             JoinReconciler joining = components.add(security.joinReconciler(store, admissions));
             joining.start();
             admin.listen(settings.listenAdmin(), security.certificates().tls(), security::caller);

@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.runtime;
 
 import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreStatus;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.files.DataFile;
@@ -63,15 +64,17 @@ public record Peers(String clusterId, List<Peer> others) {
      * do not include this member, as during a rejoin.
      */
     static Peers of(Datastore store, Peers cached) {
-        long self = store.status().replication().memberId();
-        String clusterId = NodeRecord.hex(store.status().clusterId());
-        if (clusterId.equals(cached.clusterId) && store.members().stream().noneMatch(member -> member.id() == self)) {
+        DatastoreStatus status = store.status();
+        long self = status.replication().memberId();
+        String clusterId = NodeRecord.hex(status.clusterId());
+        List<Member> members = store.members();
+        if (clusterId.equals(cached.clusterId) && members.stream().noneMatch(member -> member.id() == self)) {
             return cached;
         }
         Revocations revocations = new Revocations(store.system(), InstantSource.system());
         return new Peers(
                 clusterId,
-                store.members().stream()
+                members.stream()
                         .filter(member -> member.id() != self
                                 && revocations.revokedSince(member.id()).isEmpty())
                         .map(member -> peer(store, member, cached))

@@ -17,10 +17,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
@@ -33,7 +31,6 @@ final class ReplacedClusterGuard implements AutoCloseable {
     private static final Logger LOG = Loggers.getLogger(ReplacedClusterGuard.class);
     private static final String MARKER = DataFile.CLUSTER_OVER.fileName();
     private static final long POLL_MILLIS = 2_000;
-    private static final long CLOSE_MILLIS = 1_000;
     /**
      * The number of consecutive polls that must find no leader before this node asks its peers whether one has formed a
      * new cluster. A normal election finishes within that time.
@@ -51,20 +48,20 @@ final class ReplacedClusterGuard implements AutoCloseable {
     private final DataFolder folder;
     private final Datastore store;
     private final SplitBrainCheck splitBrainCheck;
+    private final PeerRecorder peers;
     private final CompletableFuture<Void> replaced = new CompletableFuture<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("old-cluster"));
-    private final AtomicBoolean updateQueued = new AtomicBoolean();
 
-    private Peers known; // this and the following fields are accessed by one thread at a time
-    private int leaderless;
+    private int leaderless; // this and the following field are accessed only by the polling thread
     private int pollsUntilWarning;
 
-    private ReplacedClusterGuard(DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck, Peers known) {
+    private ReplacedClusterGuard(
+            DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck, PeerRecorder peers) {
         this.folder = folder;
         this.store = store;
         this.splitBrainCheck = splitBrainCheck;
-        this.known = known;
+        this.peers = peers;
     }
 
     /**
@@ -111,10 +108,9 @@ final class ReplacedClusterGuard implements AutoCloseable {
      * Starts checking periodically whether the running node's cluster has been replaced by {@code recover
      * force-single}.
      */
-    static ReplacedClusterGuard watch(DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck)
-            throws IOException {
-        ReplacedClusterGuard watch = new ReplacedClusterGuard(folder, store, splitBrainCheck, Peers.read(folder));
-        store.system().listen(watch::recordsChanged);
+    static ReplacedClusterGuard watch(
+            DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck, PeerRecorder peers) {
+        ReplacedClusterGuard watch = new ReplacedClusterGuard(folder, store, splitBrainCheck, peers);
         var unused = watch.thread.scheduleWithFixedDelay(watch::checkAndLog, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         return watch;
     }
@@ -137,36 +133,8 @@ final class ReplacedClusterGuard implements AutoCloseable {
         }
     }
 
-    /** Schedules an update of the file {@code peers}, because a rejoin after a crash needs the addresses. */
-    private void recordsChanged() {
-        if (!updateQueued.compareAndSet(false, true)) {
-            return;
-        }
-        try {
-            thread.execute(() -> {
-                updateQueued.set(false);
-                try {
-                    updatePeers();
-                } catch (IOException | RuntimeException e) {
-                    LOG.debug("cannot record the peers; the next poll retries", e);
-                }
-            });
-        } catch (RejectedExecutionException closed) {
-            LOG.debug("not recording the peers: the node is stopping");
-        }
-    }
-
-    private void updatePeers() throws IOException {
-        Peers now = Peers.of(store, known);
-        if (!now.equals(known)) {
-            now.write(folder);
-            known = now;
-        }
-    }
-
     private void check() throws IOException, InterruptedException {
-        updatePeers();
-        Peers now = known;
+        Peers now = peers.current();
         if (store.status().replication().leaderId() != 0) {
             leaderless = 0;
             warnOfSplitBrain(now);
@@ -208,14 +176,5 @@ final class ReplacedClusterGuard implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
-        try {
-            if (thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS) && !replaced.isDone()) {
-                updatePeers(); // the shutdown may have dropped or interrupted an update
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("cannot record the peers at the stop", e);
-        }
     }
 }

@@ -139,8 +139,8 @@ final class Security implements AutoCloseable {
         return new SplitBrainCheck(context(certificates.peerSecurity().identity()));
     }
 
-    ReplacedClusterGuard watchOldCluster(Datastore store) throws IOException {
-        return ReplacedClusterGuard.watch(folder, store, splitBrainCheck());
+    ReplacedClusterGuard watchOldCluster(Datastore store, PeerRecorder peers) {
+        return ReplacedClusterGuard.watch(folder, store, splitBrainCheck(), peers);
     }
 
     /**

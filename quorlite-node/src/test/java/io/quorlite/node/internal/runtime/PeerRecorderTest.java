@@ -1,0 +1,164 @@
+package io.quorlite.node.internal.runtime;
+
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.testing.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.GrowingCluster;
+import io.quorlite.node.internal.admin.api.NodeRecord;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.runtime.Peers.Peer;
+import io.quorlite.system.SystemTxn;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class PeerRecorderTest {
+    private static final long NO_POLL = TimeUnit.HOURS.toMillis(1);
+    private static final long SECOND_ID = 2;
+    private static final Peers NONE = new Peers("", List.of());
+
+    @TempDir
+    Path temp;
+
+    private final List<Peers> written = new CopyOnWriteArrayList<>();
+    private GrowingCluster cluster;
+    private Datastore first;
+
+    @BeforeEach
+    void found() throws Exception {
+        cluster = new GrowingCluster(temp, settings -> {});
+        first = cluster.start("first");
+        await("the member's own records", () -> first.system().list("version/").size() == 2);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private Peers peers(Peer... others) {
+        return new Peers(NodeRecord.hex(first.status().clusterId()), List.of(others));
+    }
+
+    private Peer second(@Nullable String admin) {
+        return new Peer(
+                NodeRecord.hex(SECOND_ID), "second", cluster.address("second").toString(), admin);
+    }
+
+    private void register(String admin) throws Exception {
+        get(first.system()
+                .commit(SystemTxn.put(
+                        NodeRecord.recordName(SECOND_ID), new NodeRecord("second", admin, "1").encode())));
+    }
+
+    @Test
+    void writesAfterChangeOfSystemRecordsWithoutPoll() throws Exception {
+        cluster.addLearner("second", SECOND_ID);
+        try (PeerRecorder unused = PeerRecorder.start(first, NONE, written::add, NO_POLL)) {
+            await("the first write", () -> written.contains(peers(second(null))));
+
+            register("127.0.0.1:1");
+
+            await("the admin address", () -> written.contains(peers(second("127.0.0.1:1"))));
+        }
+        assertThat(written).hasSize(2);
+    }
+
+    @Test
+    void closeWritesChangeThatIsStillPending() throws Exception {
+        cluster.addLearner("second", SECOND_ID);
+        AtomicBoolean failing = new AtomicBoolean(true);
+        CountDownLatch failed = new CountDownLatch(1);
+        Thread closer = Thread.currentThread();
+        PeerRecorder.Output output = peers -> {
+            if (failing.get() || Thread.currentThread().equals(closer)) {
+                failed.countDown();
+                throw new IOException("injected");
+            }
+            written.add(peers);
+        };
+        await("the new member's release", () -> first.version().of(SECOND_ID).isPresent());
+        try (PeerRecorder unused = PeerRecorder.start(first, NONE, output, NO_POLL)) {
+            failed.await();
+            failing.set(false);
+        }
+        assertThat(written).containsExactly(peers(second(null)));
+    }
+
+    @Test
+    void closeInterruptsWriteThatHangs() throws Exception {
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        CountDownLatch writing = new CountDownLatch(1);
+        PeerRecorder.Output hung = peers -> {
+            writing.countDown();
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+                interrupted.complete(null);
+                throw new InterruptedIOException();
+            }
+        };
+        try (PeerRecorder unused = PeerRecorder.start(first, NONE, hung, NO_POLL)) {
+            writing.await();
+        }
+        assertThat(interrupted).succeedsWithin(1, TimeUnit.MINUTES);
+    }
+
+    @Test
+    void keepsCachedAdminAddressUntilMemberHasRecord() throws Exception {
+        cluster.addLearner("second", SECOND_ID);
+        try (PeerRecorder recorder = PeerRecorder.start(first, peers(second("127.0.0.1:1")), written::add, NO_POLL)) {
+            assertThat(recorder.current()).isEqualTo(peers(second("127.0.0.1:1")));
+
+            register("127.0.0.1:2");
+        }
+        assertThat(written).containsExactly(peers(second("127.0.0.1:2")));
+    }
+
+    @Test
+    void rejoiningMemberKeepsCachedPeers() throws Exception {
+        Datastore joining = cluster.invite("third", 3);
+        Peers cached = peers(new Peer(NodeRecord.hex(1), "first", "127.0.0.1:1", "127.0.0.1:2"));
+        try (PeerRecorder recorder = PeerRecorder.start(joining, cached, written::add, NO_POLL)) {
+            assertThat(recorder.current()).isEqualTo(cached);
+        }
+        assertThat(written).isEmpty();
+    }
+
+    @Test
+    void joiningMemberNeitherUsesPeersOfEarlierClusterNorDeclaresItselfAlone() throws Exception {
+        Datastore joining = cluster.invite("third", 3);
+        Peers earlier = new Peers(NodeRecord.hex(7), List.of(new Peer(NodeRecord.hex(1), "old", "127.0.0.1:1", null)));
+        try (PeerRecorder recorder = PeerRecorder.start(joining, earlier, written::add, NO_POLL)) {
+            assertThat(recorder.current()).isEqualTo(peers());
+        }
+        assertThat(written).isEmpty();
+    }
+
+    @Test
+    void nodeWithoutCaRecordsPeersEvenIfStoppedAtOnce() throws Exception {
+        Path directory = temp.resolve("node");
+        String clusterId;
+        try (StoreNode node = StoreNode.start(Files.createDirectory(directory), Map.of())) {
+            clusterId = NodeRecord.hex(node.store().status().clusterId());
+        }
+        assertThat(Peers.read(new DataFolder(directory))).isEqualTo(new Peers(clusterId, List.of()));
+    }
+}
