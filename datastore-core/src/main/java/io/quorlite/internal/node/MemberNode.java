@@ -287,7 +287,7 @@ public final class MemberNode implements AutoCloseable {
         });
         records.listen(this::versionMayHaveChanged);
         // Records the directory format on the apply thread, because the process may stop before the next tick. The
-        // write happens only when the cluster version is first set or leaves 0.1.
+        // listener writes only if the directory does not have the right format yet.
         records.listen(versionKeeper::reportVersion);
         sql.replicas().begin();
         MemberCandidacy candidacy = new MemberCandidacy(this);

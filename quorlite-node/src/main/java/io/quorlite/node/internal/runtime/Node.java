@@ -181,7 +181,7 @@ public final class Node implements AutoCloseable {
         ActivityLog activity = components.add(
                 ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         status.reportFsyncs(activity::fsyncs);
-        PeerRecorder peers = components.add(PeerRecorder.start(folder, store));
+        PeerRecorder peers = components.add(PeerRecorder.start(folder, store, security != null));
         activity.repeat(server.usage().counters()::tick);
         activity.repeat(() -> status.space().newWarning().ifPresent(text -> activity.record(Event.Kind.TROUBLE, text)));
         BackupRoute backups = new BackupRoute(

@@ -3,8 +3,10 @@ package io.quorlite.node.internal.runtime;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,7 +25,7 @@ final class PeerRecorder implements AutoCloseable {
     /** The polling interval. A poll retries a failed write, and finds changes that touch no system record. */
     private static final long POLL_MILLIS = 2_000;
 
-    /** How long {@link #close} waits for the last write. */
+    /** How long a stopping node waits for the last write. */
     private static final long CLOSE_MILLIS = 2_000;
 
     /** The destination of the peer list. */
@@ -36,26 +38,39 @@ final class PeerRecorder implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("peer-recorder"));
     private final AtomicBoolean updateQueued = new AtomicBoolean();
+    private final long closeMillis;
     private volatile Peers recorded;
+    private boolean failing; // accessed only by the recorder's thread
 
-    private PeerRecorder(Datastore store, Peers recorded, Output output) {
+    private PeerRecorder(Datastore store, Peers recorded, Output output, long closeMillis) {
         this.store = store;
         this.recorded = recorded;
         this.output = output;
+        this.closeMillis = closeMillis;
     }
 
-    static PeerRecorder start(DataFolder folder, Datastore store) throws IOException {
-        return start(store, Peers.read(folder), peers -> peers.write(folder), POLL_MILLIS);
+    /**
+     * Starts recording.
+     *
+     * @param secured whether the cluster has its own CA. If not, a single node gets no file: such a cluster can grow
+     *     through the bare {@link Datastore}, and an outdated file would then declare the node the only member
+     */
+    static PeerRecorder start(DataFolder folder, Datastore store, boolean secured) throws IOException {
+        Peers recorded = Peers.read(folder);
+        if (!secured && recorded.others().isEmpty()) {
+            recorded = new Peers(NodeRecord.hex(store.status().clusterId()), List.of());
+        }
+        return start(store, recorded, peers -> peers.write(folder), POLL_MILLIS, CLOSE_MILLIS);
     }
 
-    static PeerRecorder start(Datastore store, Peers recorded, Output output, long pollMillis) {
-        PeerRecorder recorder = new PeerRecorder(store, recorded, output);
+    static PeerRecorder start(Datastore store, Peers recorded, Output output, long pollMillis, long closeMillis) {
+        PeerRecorder recorder = new PeerRecorder(store, recorded, output, closeMillis);
         store.system().listen(recorder::queueUpdate);
         var unused = recorder.thread.scheduleWithFixedDelay(recorder::update, 0, pollMillis, TimeUnit.MILLISECONDS);
         return recorder;
     }
 
-    /** Returns the peers in the store's own cluster, even if the file is outdated or lists an earlier cluster. */
+    /** Returns the peers as {@link Peers#of} does. They are never those of an earlier cluster. */
     Peers current() {
         return Peers.of(store, recorded);
     }
@@ -85,26 +100,35 @@ final class PeerRecorder implements AutoCloseable {
                 output.write(now);
                 recorded = now;
             }
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("cannot record the peers; the next poll retries", e);
+            failing = false;
+        } catch (IOException e) {
+            if (!failing) {
+                LOG.warn("cannot write the file 'peers', which a rejoin needs; check the disk: {}", e.toString());
+            }
+            failing = true;
+        } catch (RuntimeException e) {
+            LOG.debug("cannot read the peers; the next poll retries", e);
         }
     }
 
-    /** Writes the latest changes, and gives up after {@link #CLOSE_MILLIS}. Call it before closing the store. */
+    /** Writes the latest changes, and waits for that write for a limited time. Call it before closing the store. */
     @Override
     public void close() {
-        queueUpdate();
+        if (thread.isShutdown()) {
+            return;
+        }
+        thread.execute(this::update);
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.warn(
-                        "the file 'peers' was not updated within {} ms and may be outdated; check the disk",
-                        CLOSE_MILLIS);
+            if (thread.awaitTermination(closeMillis, TimeUnit.MILLISECONDS)) {
+                return;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            thread.shutdownNow();
         }
+        LOG.warn("stopping before the file 'peers' was updated, so the file may be outdated; check the disk");
+        // The interrupt keeps a late write from replacing the file after the directory is unlocked. It needs another
+        // thread, because interrupting a FileChannel's user blocks until the system call returns.
+        DaemonThreads.named("peer-recorder-stop").newThread(thread::shutdownNow).start();
     }
 }

@@ -61,7 +61,7 @@ public record Peers(String clusterId, List<Peer> others) {
     /**
      * Returns the store's current peers. If a member's record is missing, for example while the log is replayed, uses
      * the admin address in {@code cached}. Returns {@code cached} if it is for the same cluster and the store's members
-     * do not include this member, as during a rejoin.
+     * do not include this member, as after its removal or early in its join.
      */
     static Peers of(Datastore store, Peers cached) {
         DatastoreStatus status = store.status();

@@ -11,11 +11,9 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.Peers.Peer;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.nio.file.Files;
+import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -30,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class PeerRecorderTest {
-    private static final long NO_POLL = TimeUnit.HOURS.toMillis(1);
+    private static final long NEVER = TimeUnit.HOURS.toMillis(1);
     private static final long SECOND_ID = 2;
     private static final Peers NONE = new Peers("", List.of());
 
@@ -71,7 +69,7 @@ class PeerRecorderTest {
     @Test
     void writesAfterChangeOfSystemRecordsWithoutPoll() throws Exception {
         cluster.addLearner("second", SECOND_ID);
-        try (PeerRecorder unused = PeerRecorder.start(first, NONE, written::add, NO_POLL)) {
+        try (PeerRecorder unused = PeerRecorder.start(first, NONE, written::add, NEVER, NEVER)) {
             await("the first write", () -> written.contains(peers(second(null))));
 
             register("127.0.0.1:1");
@@ -95,36 +93,53 @@ class PeerRecorderTest {
             written.add(peers);
         };
         await("the new member's release", () -> first.version().of(SECOND_ID).isPresent());
-        try (PeerRecorder unused = PeerRecorder.start(first, NONE, output, NO_POLL)) {
+        try (PeerRecorder unused = PeerRecorder.start(first, NONE, output, NEVER, NEVER)) {
             failed.await();
             failing.set(false);
         }
         assertThat(written).containsExactly(peers(second(null)));
     }
 
-    @Test
-    void closeInterruptsWriteThatHangs() throws Exception {
-        CompletableFuture<Void> interrupted = new CompletableFuture<>();
-        CountDownLatch writing = new CountDownLatch(1);
-        PeerRecorder.Output hung = peers -> {
-            writing.countDown();
-            try {
-                new CountDownLatch(1).await();
-            } catch (InterruptedException e) {
-                interrupted.complete(null);
-                throw new InterruptedIOException();
-            }
-        };
-        try (PeerRecorder unused = PeerRecorder.start(first, NONE, hung, NO_POLL)) {
-            writing.await();
+    /** Blocks like a file on a hung disk: neither an interrupt nor closing ends the system call. */
+    private static final class HungChannel extends AbstractInterruptibleChannel {
+        private final CompletableFuture<Void> writing = new CompletableFuture<>();
+        private final CompletableFuture<Void> closing = new CompletableFuture<>();
+        private final CompletableFuture<Void> diskResponds =
+                new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.MINUTES);
+
+        void write() throws IOException {
+            begin();
+            writing.complete(null);
+            diskResponds.join();
+            end(false);
         }
-        assertThat(interrupted).succeedsWithin(1, TimeUnit.MINUTES);
+
+        @Override
+        protected void implCloseChannel() {
+            closing.complete(null);
+            diskResponds.join();
+        }
+    }
+
+    @Test
+    void closeAbortsWriteThatHangsWithoutWaitingForDisk() throws Exception {
+        HungChannel channel = new HungChannel();
+        try {
+            try (PeerRecorder unused = PeerRecorder.start(first, NONE, peers -> channel.write(), NEVER, 10)) {
+                get(channel.writing);
+            }
+            get(channel.closing);
+            assertThat(channel.diskResponds).isNotDone();
+        } finally {
+            channel.diskResponds.complete(null);
+        }
     }
 
     @Test
     void keepsCachedAdminAddressUntilMemberHasRecord() throws Exception {
         cluster.addLearner("second", SECOND_ID);
-        try (PeerRecorder recorder = PeerRecorder.start(first, peers(second("127.0.0.1:1")), written::add, NO_POLL)) {
+        try (PeerRecorder recorder =
+                PeerRecorder.start(first, peers(second("127.0.0.1:1")), written::add, NEVER, NEVER)) {
             assertThat(recorder.current()).isEqualTo(peers(second("127.0.0.1:1")));
 
             register("127.0.0.1:2");
@@ -133,10 +148,10 @@ class PeerRecorderTest {
     }
 
     @Test
-    void rejoiningMemberKeepsCachedPeers() throws Exception {
+    void memberOutsideConfigurationKeepsCachedPeers() throws Exception {
         Datastore joining = cluster.invite("third", 3);
         Peers cached = peers(new Peer(NodeRecord.hex(1), "first", "127.0.0.1:1", "127.0.0.1:2"));
-        try (PeerRecorder recorder = PeerRecorder.start(joining, cached, written::add, NO_POLL)) {
+        try (PeerRecorder recorder = PeerRecorder.start(joining, cached, written::add, NEVER, NEVER)) {
             assertThat(recorder.current()).isEqualTo(cached);
         }
         assertThat(written).isEmpty();
@@ -146,19 +161,21 @@ class PeerRecorderTest {
     void joiningMemberNeitherUsesPeersOfEarlierClusterNorDeclaresItselfAlone() throws Exception {
         Datastore joining = cluster.invite("third", 3);
         Peers earlier = new Peers(NodeRecord.hex(7), List.of(new Peer(NodeRecord.hex(1), "old", "127.0.0.1:1", null)));
-        try (PeerRecorder recorder = PeerRecorder.start(joining, earlier, written::add, NO_POLL)) {
+        try (PeerRecorder recorder = PeerRecorder.start(joining, earlier, written::add, NEVER, NEVER)) {
             assertThat(recorder.current()).isEqualTo(peers());
         }
         assertThat(written).isEmpty();
     }
 
     @Test
-    void nodeWithoutCaRecordsPeersEvenIfStoppedAtOnce() throws Exception {
-        Path directory = temp.resolve("node");
-        String clusterId;
-        try (StoreNode node = StoreNode.start(Files.createDirectory(directory), Map.of())) {
-            clusterId = NodeRecord.hex(node.store().status().clusterId());
+    void nodeWithoutCaGetsFileOnlyAfterItHasPeer() throws Exception {
+        DataFolder folder = new DataFolder(cluster.directory("first"));
+        PeerRecorder.start(folder, first, false).close();
+        assertThat(Peers.read(folder)).isEqualTo(NONE);
+
+        try (PeerRecorder unused = PeerRecorder.start(folder, first, false)) {
+            cluster.addLearner("second", SECOND_ID);
+            await("the file", () -> Peers.read(folder).equals(peers(second(null))));
         }
-        assertThat(Peers.read(new DataFolder(directory))).isEqualTo(new Peers(clusterId, List.of()));
     }
 }
