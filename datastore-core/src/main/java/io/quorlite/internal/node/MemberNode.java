@@ -287,7 +287,7 @@ public final class MemberNode implements AutoCloseable {
         });
         records.listen(this::versionMayHaveChanged);
         // Records the directory format on the apply thread, because the process may stop before the next tick. The
-        // listener writes only if the directory does not have the right format yet.
+        // listener does I/O only if the directory does not reflect the cluster version yet.
         records.listen(versionKeeper::reportVersion);
         sql.replicas().begin();
         MemberCandidacy candidacy = new MemberCandidacy(this);

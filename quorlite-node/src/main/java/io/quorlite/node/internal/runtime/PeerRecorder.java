@@ -5,11 +5,12 @@ import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.replication.ReplicationStatus;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -35,8 +36,10 @@ final class PeerRecorder implements AutoCloseable {
 
     private final Datastore store;
     private final Output output;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("peer-recorder"));
+    // Discards late tasks, because the default policy takes a lock that the interrupt of a hung write holds.
+    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
+            1, DaemonThreads.named("peer-recorder"), new ThreadPoolExecutor.DiscardPolicy());
+
     private final AtomicBoolean updateQueued = new AtomicBoolean();
     private final long closeMillis;
     private volatile Peers recorded;
@@ -52,8 +55,9 @@ final class PeerRecorder implements AutoCloseable {
     /**
      * Starts recording.
      *
-     * @param secured whether the cluster has its own CA. If not, a single node gets no file: such a cluster can grow
-     *     through the bare {@link Datastore}, and an outdated file would then declare the node the only member
+     * @param secured whether the cluster has its own CA. If not, a node gets the file only with its first peer: such a
+     *     cluster can grow through the bare {@link Datastore}, and an outdated file would then declare the node the
+     *     only member
      */
     static PeerRecorder start(DataFolder folder, Datastore store, boolean secured) throws IOException {
         Peers recorded = Peers.read(folder);
@@ -76,16 +80,11 @@ final class PeerRecorder implements AutoCloseable {
     }
 
     private void queueUpdate() {
-        if (!updateQueued.compareAndSet(false, true)) {
-            return;
-        }
-        try {
+        if (updateQueued.compareAndSet(false, true)) {
             thread.execute(() -> {
                 updateQueued.set(false);
                 update();
             });
-        } catch (RejectedExecutionException closed) {
-            LOG.debug("not recording the peers: the node is stopping");
         }
     }
 
@@ -96,6 +95,10 @@ final class PeerRecorder implements AutoCloseable {
                 return;
             }
             Peers now = current();
+            // A failed store lists only its initial members. Check last, because the store may fail at any time.
+            if (store.status().replication().role() == ReplicationStatus.Role.STOPPED) {
+                return;
+            }
             if (!now.equals(recorded)) {
                 output.write(now);
                 recorded = now;
@@ -114,9 +117,6 @@ final class PeerRecorder implements AutoCloseable {
     /** Writes the latest changes, and waits for that write for a limited time. Call it before closing the store. */
     @Override
     public void close() {
-        if (thread.isShutdown()) {
-            return;
-        }
         thread.execute(this::update);
         thread.shutdown();
         try {
@@ -127,8 +127,8 @@ final class PeerRecorder implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         LOG.warn("stopping before the file 'peers' was updated, so the file may be outdated; check the disk");
-        // The interrupt keeps a late write from replacing the file after the directory is unlocked. It needs another
-        // thread, because interrupting a FileChannel's user blocks until the system call returns.
+        // The interrupt aborts a hung write, unless its rename has begun. It needs another thread, because interrupting
+        // a FileChannel's user blocks until the system call returns.
         DaemonThreads.named("peer-recorder-stop").newThread(thread::shutdownNow).start();
     }
 }

@@ -60,15 +60,17 @@ public record Peers(String clusterId, List<Peer> others) {
 
     /**
      * Returns the store's current peers. If a member's record is missing, for example while the log is replayed, uses
-     * the admin address in {@code cached}. Returns {@code cached} if it is for the same cluster and the store's members
-     * do not include this member, as after its removal or early in its join.
+     * the admin address in {@code cached}. Returns {@code cached} if it lists peers of the same cluster and the store's
+     * members do not include this member, as after its removal or early in its join.
      */
     static Peers of(Datastore store, Peers cached) {
         DatastoreStatus status = store.status();
         long self = status.replication().memberId();
         String clusterId = NodeRecord.hex(status.clusterId());
         List<Member> members = store.members();
-        if (clusterId.equals(cached.clusterId) && members.stream().noneMatch(member -> member.id() == self)) {
+        if (clusterId.equals(cached.clusterId)
+                && !cached.others.isEmpty()
+                && members.stream().noneMatch(member -> member.id() == self)) {
             return cached;
         }
         Revocations revocations = new Revocations(store.system(), InstantSource.system());

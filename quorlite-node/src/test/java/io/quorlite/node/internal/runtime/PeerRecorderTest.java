@@ -129,6 +129,7 @@ class PeerRecorderTest {
                 get(channel.writing);
             }
             get(channel.closing);
+            register("127.0.0.1:1"); // the apply thread calls the closed recorder
             assertThat(channel.diskResponds).isNotDone();
         } finally {
             channel.diskResponds.complete(null);
@@ -153,6 +154,16 @@ class PeerRecorderTest {
         Peers cached = peers(new Peer(NodeRecord.hex(1), "first", "127.0.0.1:1", "127.0.0.1:2"));
         try (PeerRecorder recorder = PeerRecorder.start(joining, cached, written::add, NEVER, NEVER)) {
             assertThat(recorder.current()).isEqualTo(cached);
+        }
+        assertThat(written).isEmpty();
+    }
+
+    /** A stopped or failed store lists its initial members, which for a founder is the founder alone. */
+    @Test
+    void founderKeepsPeersAfterItsStoreHasStopped() throws Exception {
+        cluster.addLearner("second", SECOND_ID);
+        try (PeerRecorder unused = PeerRecorder.start(first, peers(second(null)), written::add, NEVER, NEVER)) {
+            cluster.stop("first");
         }
         assertThat(written).isEmpty();
     }
