@@ -63,6 +63,7 @@ public final class FileReplica implements Replica, LiveSnapshots, AutoCloseable 
 
     volatile long appliedNanos; // when the newest entry was applied
     volatile List<Member> members = List.of();
+    final List<List<Member>> memberLists = new CopyOnWriteArrayList<>(); // each reported list, oldest first
     volatile @Nullable String failOn;
     private final AtomicReference<Runnable> beforeCopy = new AtomicReference<>(() -> {});
     private volatile CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(true);
@@ -224,6 +225,7 @@ public final class FileReplica implements Replica, LiveSnapshots, AutoCloseable 
     @Override
     public void membersChanged(List<Member> changed) {
         members = changed;
+        memberLists.add(changed);
     }
 
     @Override

@@ -35,6 +35,7 @@ public final class Membership {
     private volatile long expected;
     private volatile Set<Long> joiningMembers = Set.of(); // joining members to stay connected to
     private volatile Runnable changed = () -> {};
+    private volatile long appliedAtStart; // the replica's applied index when the log was opened
     private final boolean configured;
 
     public Membership(
@@ -184,7 +185,8 @@ public final class Membership {
      * index. If the log has no configuration up to that index, uses the log's newest configuration.
      */
     private void opened() {
-        LoggedConfiguration now = log.configurationAt(replica.appliedIndex());
+        appliedAtStart = replica.appliedIndex();
+        LoggedConfiguration now = log.configurationAt(appliedAtStart);
         LoggedConfiguration logged = now == null ? log.configurationAt(Long.MAX_VALUE) : now;
         if (logged != null) {
             current = logged.members();
@@ -193,9 +195,12 @@ public final class Membership {
         }
     }
 
-    /** Updates the membership after the entries up to {@code index} have been applied. Runs on the apply thread. */
+    /**
+     * Updates the membership after the entries up to {@code index} have been applied. Replaying entries that were
+     * applied before the start does not restore an older configuration. Runs on the apply thread.
+     */
     public void applied(long index) {
-        LoggedConfiguration now = log.configurationAt(index);
+        LoggedConfiguration now = log.configurationAt(Math.max(index, appliedAtStart));
         if (now != null && now.members() != current) {
             setConfiguration(now.members());
         }
