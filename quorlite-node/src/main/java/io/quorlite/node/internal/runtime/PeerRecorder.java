@@ -3,11 +3,9 @@ package io.quorlite.node.internal.runtime;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.replication.ReplicationStatus;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -55,16 +53,28 @@ final class PeerRecorder implements AutoCloseable {
     /**
      * Starts recording.
      *
-     * @param secured whether the cluster has its own CA. If not, a node gets the file only with its first peer: such a
+     * @param secured whether the cluster has its own CA. If not, a node has the file only while it has a peer: such a
      *     cluster can grow through the bare {@link Datastore}, and an outdated file would then declare the node the
      *     only member
      */
-    static PeerRecorder start(DataFolder folder, Datastore store, boolean secured) throws IOException {
-        Peers recorded = Peers.read(folder);
-        if (!secured && recorded.others().isEmpty()) {
-            recorded = new Peers(NodeRecord.hex(store.status().clusterId()), List.of());
+    static PeerRecorder start(DataFolder folder, Datastore store, boolean secured) {
+        Output output = peers -> {
+            if (secured || !peers.others().isEmpty()) {
+                peers.write(folder);
+            } else {
+                Peers.delete(folder);
+            }
+        };
+        return start(store, readIfPossible(folder), output, POLL_MILLIS, CLOSE_MILLIS);
+    }
+
+    private static Peers readIfPossible(DataFolder folder) {
+        try {
+            return Peers.read(folder);
+        } catch (IOException e) {
+            LOG.warn("cannot read the file 'peers', so the node replaces it; check the disk: {}", e.toString());
+            return Peers.UNKNOWN;
         }
-        return start(store, recorded, peers -> peers.write(folder), POLL_MILLIS, CLOSE_MILLIS);
     }
 
     static PeerRecorder start(Datastore store, Peers recorded, Output output, long pollMillis, long closeMillis) {
@@ -76,7 +86,7 @@ final class PeerRecorder implements AutoCloseable {
 
     /** Returns the peers as {@link Peers#of} does. They are never those of an earlier cluster. */
     Peers current() {
-        return Peers.of(store, recorded);
+        return Peers.of(store, store.members(), recorded);
     }
 
     private void queueUpdate() {
@@ -117,6 +127,9 @@ final class PeerRecorder implements AutoCloseable {
     /** Writes the latest changes, and waits for that write for a limited time. Call it before closing the store. */
     @Override
     public void close() {
+        if (thread.isShutdown()) { // a second shutdown would wait for the interrupt of a hung write
+            return;
+        }
         thread.execute(this::update);
         thread.shutdown();
         try {

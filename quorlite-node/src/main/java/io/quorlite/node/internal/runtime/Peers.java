@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId the cluster ID, as 16 hexadecimal digits
  */
 public record Peers(String clusterId, List<Peer> others) {
+    /** The result of reading a missing or corrupt file. */
+    static final Peers UNKNOWN = new Peers("", List.of());
+
     private static final String FILE = DataFile.PEERS.fileName();
 
     public Peers {
@@ -59,28 +63,25 @@ public record Peers(String clusterId, List<Peer> others) {
     }
 
     /**
-     * Returns the store's current peers. If a member's record is missing, for example while the log is replayed, uses
-     * the admin address in {@code cached}. Returns {@code cached} if it lists peers of the same cluster and the store's
-     * members do not include this member, as after its removal or early in its join.
+     * Returns the peers among the store's {@code members}. If a member's record is missing, for example while the log
+     * is replayed, uses the admin address in {@code cached}. If {@code members} does not include this member, as after
+     * its removal or early in its join, the list may be outdated, so the cached peers of the same cluster are kept too.
      */
-    static Peers of(Datastore store, Peers cached) {
+    static Peers of(Datastore store, List<Member> members, Peers cached) {
         DatastoreStatus status = store.status();
         long self = status.replication().memberId();
         String clusterId = NodeRecord.hex(status.clusterId());
-        List<Member> members = store.members();
-        if (clusterId.equals(cached.clusterId)
-                && !cached.others.isEmpty()
-                && members.stream().noneMatch(member -> member.id() == self)) {
-            return cached;
-        }
         Revocations revocations = new Revocations(store.system(), InstantSource.system());
-        return new Peers(
-                clusterId,
-                members.stream()
-                        .filter(member -> member.id() != self
-                                && revocations.revokedSince(member.id()).isEmpty())
-                        .map(member -> peer(store, member, cached))
-                        .toList());
+        Map<String, Peer> others = new LinkedHashMap<>();
+        if (clusterId.equals(cached.clusterId) && members.stream().noneMatch(member -> member.id() == self)) {
+            cached.others.forEach(other -> others.put(other.id, other));
+        }
+        members.stream()
+                .filter(member -> member.id() != self
+                        && revocations.revokedSince(member.id()).isEmpty())
+                .map(member -> peer(store, member, cached))
+                .forEach(other -> others.merge(other.id, other, (kept, now) -> kept.admin == null ? now : kept));
+        return new Peers(clusterId, List.copyOf(others.values()));
     }
 
     private static Peer peer(Datastore store, Member member, Peers cached) {
@@ -99,7 +100,7 @@ public record Peers(String clusterId, List<Peer> others) {
 
     /**
      * Reads the cached member list from the file {@code peers} in the data directory. Returns no peers if the file is
-     * missing or corrupt; the running node then writes it again.
+     * missing or corrupt; the running node then replaces it.
      */
     public static Peers read(DataFolder folder) throws IOException {
         Path file = folder.root().resolve(FILE);
@@ -110,7 +111,7 @@ public record Peers(String clusterId, List<Peer> others) {
         } catch (CharacterCodingException | RuntimeException e) {
             Loggers.getLogger(Peers.class).warn("ignoring the corrupt file {}; check the disk", file);
         }
-        return new Peers("", List.of());
+        return UNKNOWN;
     }
 
     /**
@@ -174,6 +175,10 @@ public record Peers(String clusterId, List<Peer> others) {
 
     void write(DataFolder folder) throws IOException {
         DurableFile.replace(folder.root().resolve(FILE), Json.write(this) + "\n");
+    }
+
+    static void delete(DataFolder folder) throws IOException {
+        DurableFile.delete(folder.root().resolve(FILE));
     }
 
     /** Returns whether anything accepts a TCP connection at the address within the timeout. */

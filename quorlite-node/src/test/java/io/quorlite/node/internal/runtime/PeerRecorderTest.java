@@ -9,9 +9,11 @@ import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.Peers.Peer;
+import io.quorlite.replication.Member;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -125,10 +127,12 @@ class PeerRecorderTest {
     void closeAbortsWriteThatHangsWithoutWaitingForDisk() throws Exception {
         HungChannel channel = new HungChannel();
         try {
-            try (PeerRecorder unused = PeerRecorder.start(first, NONE, peers -> channel.write(), NEVER, 10)) {
+            PeerRecorder recorder = PeerRecorder.start(first, NONE, peers -> channel.write(), NEVER, 10);
+            try (recorder) {
                 get(channel.writing);
             }
             get(channel.closing);
+            recorder.close();
             register("127.0.0.1:1"); // the apply thread calls the closed recorder
             assertThat(channel.diskResponds).isNotDone();
         } finally {
@@ -156,6 +160,17 @@ class PeerRecorderTest {
             assertThat(recorder.current()).isEqualTo(cached);
         }
         assertThat(written).isEmpty();
+    }
+
+    @Test
+    void memberOutsideConfigurationAddsNewMembersToCachedPeers() throws Exception {
+        Peer third = new Peer(NodeRecord.hex(3), "third", "127.0.0.1:3", "127.0.0.1:4");
+        List<Member> members = List.of(new Member(SECOND_ID, "second", cluster.address("second"), false));
+        register("127.0.0.1:1");
+
+        assertThat(Peers.of(first, members, peers(third))).isEqualTo(peers(third, second("127.0.0.1:1")));
+        assertThat(Peers.of(first, members, peers(second(null)))).isEqualTo(peers(second("127.0.0.1:1")));
+        assertThat(Peers.of(first, members, peers(second("127.0.0.1:2")))).isEqualTo(peers(second("127.0.0.1:2")));
     }
 
     /** A stopped or failed store lists its initial members, which for a founder is the founder alone. */
@@ -188,5 +203,42 @@ class PeerRecorderTest {
             cluster.addLearner("second", SECOND_ID);
             await("the file", () -> Peers.read(folder).equals(peers(second(null))));
         }
+    }
+
+    @Test
+    void nodeWithoutCaDeletesFileAfterLosingLastPeer() throws Exception {
+        DataFolder folder = new DataFolder(cluster.directory("first"));
+        peers(second(null)).write(folder);
+
+        PeerRecorder.start(folder, first, false).close();
+
+        await("the deletion", () -> !Files.exists(file()));
+    }
+
+    @Test
+    void singleNodeWithoutCaDeletesCorruptFile() throws Exception {
+        Files.writeString(file(), "corrupt");
+
+        PeerRecorder.start(new DataFolder(cluster.directory("first")), first, false)
+                .close();
+
+        await("the deletion", () -> !Files.exists(file()));
+    }
+
+    @Test
+    void replacesFileThatCannotBeRead() throws Exception {
+        cluster.addLearner("second", SECOND_ID);
+        DataFolder folder = new DataFolder(cluster.directory("first"));
+        // Reading a directory fails for every user, and a rename can replace the link.
+        Files.createSymbolicLink(file(), Files.createDirectory(temp.resolve("directory")));
+
+        try (PeerRecorder unused = PeerRecorder.start(folder, first, false)) {
+            await("a readable file", () -> Files.isRegularFile(file()));
+        }
+        assertThat(Peers.read(folder)).isEqualTo(peers(second(null)));
+    }
+
+    private Path file() {
+        return cluster.directory("first").resolve("peers");
     }
 }
