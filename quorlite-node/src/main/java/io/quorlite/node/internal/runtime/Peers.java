@@ -84,6 +84,18 @@ public record Peers(String clusterId, List<Peer> others) {
         return new Peers(clusterId, List.copyOf(others.values()));
     }
 
+    /** Returns the known admin addresses by name. A repeated name, as after a rejoin, also has the member ID. */
+    public Map<String, PeerAddress> adminAddresses() {
+        Map<String, PeerAddress> addresses = new LinkedHashMap<>();
+        for (Peer other : others) {
+            if (other.admin != null) {
+                String name = addresses.containsKey(other.name) ? other.name + " (" + other.id + ")" : other.name;
+                addresses.put(name, PeerAddress.parse(other.admin));
+            }
+        }
+        return addresses;
+    }
+
     private static Peer peer(Datastore store, Member member, Peers cached) {
         String id = NodeRecord.hex(member.id());
         String peer = member.peerAddress().toString();

@@ -35,7 +35,6 @@ import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.progress.ProgressListener;
-import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -144,12 +143,9 @@ record Rejoin(DataFolder folder, NodeSettings node) {
             throw new IOException("cannot use the certificates in " + pki.path(), e);
         }
         Map<String, AdminClient> clients = new LinkedHashMap<>();
-        for (Peers.Peer peer : Peers.read(folder).others()) {
-            String admin = peer.admin();
-            if (admin != null) {
-                clients.put(peer.name(), new AdminClient(new Endpoint.Remote(PeerAddress.parse(admin)), tls));
-            }
-        }
+        Peers.read(folder)
+                .adminAddresses()
+                .forEach((name, admin) -> clients.put(name, new AdminClient(new Endpoint.Remote(admin), tls)));
         return clients;
     }
 

@@ -10,6 +10,7 @@ import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.Peers.Peer;
 import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
@@ -171,6 +172,14 @@ class PeerRecorderTest {
         assertThat(Peers.of(first, members, peers(third))).isEqualTo(peers(third, second("127.0.0.1:1")));
         assertThat(Peers.of(first, members, peers(second(null)))).isEqualTo(peers(second("127.0.0.1:1")));
         assertThat(Peers.of(first, members, peers(second("127.0.0.1:2")))).isEqualTo(peers(second("127.0.0.1:2")));
+    }
+
+    @Test
+    void formerMemberWithSameNameHidesNoAdminAddress() {
+        Peer former = new Peer(NodeRecord.hex(9), "second", "127.0.0.1:3", "127.0.0.1:2");
+
+        assertThat(peers(second("127.0.0.1:1"), former).adminAddresses().values())
+                .containsExactly(PeerAddress.parse("127.0.0.1:1"), PeerAddress.parse("127.0.0.1:2"));
     }
 
     /** A stopped or failed store lists its initial members, which for a founder is the founder alone. */
