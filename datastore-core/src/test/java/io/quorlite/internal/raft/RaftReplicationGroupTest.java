@@ -60,6 +60,29 @@ class RaftReplicationGroupTest {
         }
     }
 
+    @Test
+    void replayKeepsLearnerThatWasAddedAfterSnapshot() throws Exception {
+        try (Trio trio =
+                new Trio(directory, settings -> settings.networked(true).logTailEntries(0))) {
+            Member founder = trio.members().get(0);
+            Member learner = trio.members().get(1);
+            trio.start(founder, List.of(founder));
+            trio.write(1, "before the snapshot");
+            trio.raft(1).compactLog().get(60, TimeUnit.SECONDS);
+            trio.write(1, "after the snapshot");
+            trio.start(learner, List.of());
+            trio.raft(1).changeMember(new MemberChange.AddLearner(learner)).get(60, TimeUnit.SECONDS);
+            trio.write(1, "after the addition");
+            trio.stop(1);
+
+            trio.start(founder, List.of(founder));
+            trio.write(1, "after the restart");
+
+            assertThat(trio.raft(1).members()).extracting(Member::name).containsExactly("n1", "n2");
+            assertThat(trio.replica(1).memberLists).noneMatch(members -> members.size() == 1);
+        }
+    }
+
     /** SOFAJRaft's pool would otherwise be woken for each entry and follower, only to wake the event loop. */
     @Test
     void wakesReplicatorsWithoutSofaJraftPool() throws Exception {
