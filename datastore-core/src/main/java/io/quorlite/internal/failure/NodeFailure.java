@@ -6,6 +6,7 @@ import io.quorlite.internal.storage.disk.FullDisk;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.VersionSkewException;
+import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import java.nio.file.Path;
@@ -116,6 +117,12 @@ public final class NodeFailure implements Consumer<Throwable> {
     private static DatastoreException reason(Throwable failure) {
         if (failure instanceof RemovedFromClusterException || failure instanceof VersionSkewException) {
             return new DatastoreException(Kind.STOPPED, String.valueOf(failure.getMessage()));
+        }
+        if (failure instanceof CorruptLogException) {
+            return new DatastoreException(
+                    Kind.STOPPED,
+                    "this member was stopped by an error: " + failure.getMessage()
+                            + "; restart the member, which then repairs its Raft files or reports the next step");
         }
         return failure instanceof CorruptDatabaseException
                 ? new DatastoreException(Kind.CORRUPT, "this member's data is corrupt: " + failure.getMessage())

@@ -29,7 +29,12 @@ record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnv
         try {
             return openOnce();
         } catch (IOException e) {
-            if (e instanceof CorruptLogException corrupt && repair(corrupt)) {
+            // The replay wraps the error of a record that the opening of the log did not verify.
+            Throwable cause = causes(e)
+                    .filter(CorruptLogException.class::isInstance)
+                    .findFirst()
+                    .orElse(e);
+            if (cause instanceof CorruptLogException corrupt && repair(corrupt)) {
                 return openOnce();
             }
             addRemedy(e);
@@ -49,7 +54,7 @@ record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnv
 
     /** Adds the next step to the stack trace of a corrupt member's error, for an embedding application. */
     private void addRemedy(IOException failure) {
-        if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        if (causes(failure)
                 .anyMatch(cause -> cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException)) {
             try {
                 LogPosition position = new Salvage(config.directory()).position();
@@ -65,6 +70,10 @@ record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnv
                 failure.addSuppressed(unreadable);
             }
         }
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }
 
     private MemberNode openOnce() throws IOException {

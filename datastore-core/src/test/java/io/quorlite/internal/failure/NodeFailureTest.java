@@ -26,6 +26,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.replication.CommittedEntry;
+import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.Replica;
@@ -77,6 +78,18 @@ class NodeFailureTest {
                     .isInstanceOf(DatastoreException.class);
             assertThatThrownBy(() -> replica(log).persist()).isInstanceOf(DatastoreException.class);
             Polling.await("leaving the group", () -> log.closed);
+        }
+    }
+
+    @Test
+    void requestsAfterLogCorruptionAdviseRestart() throws Exception {
+        ScriptedReplication log = new ScriptedReplication();
+        try (Datastore store = open(log)) {
+            replica(log).fatal(new CorruptLogException("segment 7 is corrupt"));
+
+            assertThat(FailureKinds.kindOf(store.put(put("a")))).isEqualTo(Kind.STOPPED);
+            assertThatThrownBy(store.put(put("a"))::join)
+                    .hasMessageContainingAll("segment 7 is corrupt", "restart the member");
         }
     }
 

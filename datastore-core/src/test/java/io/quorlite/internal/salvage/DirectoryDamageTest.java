@@ -96,9 +96,14 @@ class DirectoryDamageTest {
                         Stream.concat(DERIVED.stream(), DATA.stream()).toList());
     }
 
-    /** Seed 29 needs a page beyond the end of the database file, and seed 1171 leaves one byte of that file. */
+    /**
+     * Seed 29 needs a page beyond the end of the database file, and seed 1171 leaves one byte of that file. Seeds
+     * 264812523 and 264812576 corrupt a log segment that the start does not verify. Seed 264812578 needs the WAL that
+     * the start has set aside.
+     */
     static long[] seeds() {
-        return LongStream.concat(LongStream.of(Seeds.take(200)), LongStream.of(29, 1171))
+        return LongStream.concat(
+                        LongStream.of(Seeds.take(200)), LongStream.of(29, 1171, 264812523, 264812576, 264812578))
                 .distinct()
                 .toArray();
     }
@@ -123,13 +128,16 @@ class DirectoryDamageTest {
         Directories.copy(directory, untouched);
 
         String result = "served";
-        if (!serves(directory, sample, what)) {
+        if (!serves(directory, sample, what, false)) {
             assertThat(kind).as(what).isIn(DATA);
             Set<Object> keptBefore = new HashSet<>();
             Set<Object> kept = new HashSet<>();
             salvage(untouched, sample, keptBefore, what);
             Losses losses = salvage(directory, sample, kept, what);
             assertThat(kept).as("the data left by the failed start; " + what).containsAll(keptBefore);
+            assertThat(losses.isEmpty() && kind.startsWith("raft/"))
+                    .as("a needless salvage of the Raft log; " + what)
+                    .isFalse();
             result = losses.isEmpty()
                     ? "salvaged whole"
                     : losses.unidentified() == 0 && !losses.laterWrites() ? "named losses" : "unnamed losses";
@@ -142,7 +150,8 @@ class DirectoryDamageTest {
     }
 
     /** Returns false if the node reports corruption. Fails on a wrong result, and on any other error. */
-    private static boolean serves(Path directory, SampleDirectory sample, String what) throws Exception {
+    private static boolean serves(Path directory, SampleDirectory sample, String what, boolean restarted)
+            throws Exception {
         try (Datastore store = SampleDirectory.open(directory)) {
             assertThat(keys(store).equals(sample.keys)).as("all keys; " + what).isTrue();
             for (String name : SampleDirectory.DATABASES) {
@@ -154,6 +163,9 @@ class DirectoryDamageTest {
             return true;
         } catch (IOException | SQLException | CompletionException e) {
             System.out.println(e);
+            if (!restarted && String.valueOf(e.getMessage()).contains("restart the member")) {
+                return serves(directory, sample, what, true);
+            }
             assertThat(Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause))
                     .as(what)
                     .anyMatch(cause -> cause instanceof CorruptLogException
@@ -164,7 +176,7 @@ class DirectoryDamageTest {
                                     .matches("(?s).*(recover salvage|delete the corrupt file).*"));
             if (String.valueOf(e.getMessage()).contains("delete the corrupt file")) {
                 Files.delete(directory.resolve("VERSION"));
-                return serves(directory, sample, what);
+                return serves(directory, sample, what, restarted);
             }
             return false;
         }
