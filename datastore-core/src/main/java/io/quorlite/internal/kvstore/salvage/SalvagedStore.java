@@ -7,6 +7,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.DatabaseImage;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.WalFrames;
+import io.quorlite.internal.storage.sqlite.WalRecovery;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,9 @@ public record SalvagedStore(
      * @param replayableFrom whether the log has all entries after an index
      */
     public static SalvagedStore of(Path source, Path target, LongPredicate replayableFrom) throws IOException {
-        try (WalFrames frames = WalFrames.of(source)) {
+        Path keptWal = WalRecovery.keptWal(source);
+        try (WalFrames frames = WalFrames.of(source);
+                WalFrames kept = WalFrames.of(source, keptWal)) {
             List<RecordScan> scans = new ArrayList<>();
             for (DatabaseImage image : frames.candidates()) {
                 RecordScan scan = new RecordScan(image, row -> {});
@@ -45,18 +48,21 @@ public record SalvagedStore(
                 }
                 scans.add(scan);
             }
-            return replayableFrom.test(0)
-                    ? new SalvagedStore(0, new TreeMap<>(), 0, new TreeMap<>())
-                    : write(
-                            Collections.max(
-                                            scans,
-                                            Comparator.comparingLong(RecordScan::appliedIndex)
-                                                    .thenComparing(RecordScan::isIntact)
-                                                    .thenComparing(RecordScan::matchesTotals))
-                                    .image,
-                            source,
-                            target,
-                            true);
+            if (replayableFrom.test(0)) {
+                return new SalvagedStore(0, new TreeMap<>(), 0, new TreeMap<>());
+            }
+            // A start sets a WAL aside only for a consistent version. That version outranks a WAL that is outdated.
+            if (Files.exists(keptWal) && scans.stream().anyMatch(RecordScan::matchesTotals)) {
+                for (DatabaseImage image : kept.candidates()) {
+                    scans.add(new RecordScan(image, row -> {}));
+                }
+            }
+            RecordScan newest = Collections.max(
+                    scans,
+                    Comparator.comparingLong(RecordScan::appliedIndex)
+                            .thenComparing(RecordScan::isIntact)
+                            .thenComparing(RecordScan::matchesTotals));
+            return write(newest.image, source, target, true);
         }
     }
 

@@ -67,7 +67,8 @@ public final class FlippedBit {
         return -1;
     }
 
-    private static @Nullable CommitGroupPosition stampOf(byte[] header) {
+    /** Returns the stamp in a database's first page, or null if the stamp is missing or corrupt. */
+    public static @Nullable CommitGroupPosition stampOf(byte[] header) {
         try {
             return DatabaseHeader.position(header);
         } catch (CorruptDatabaseException e) {

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.legacy.CommitGroupTable;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.FlippedBit;
@@ -11,6 +12,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseImage;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.storage.sqlite.WalFrames;
+import io.quorlite.internal.storage.sqlite.WalRecovery;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
@@ -20,7 +22,9 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -64,10 +68,11 @@ public final class SqlSalvage {
         Path attempt = DatabaseFiles.sibling(target, ".copy");
         SortedSet<String> tables = new TreeSet<>();
         long best = 0;
-        for (Path source : List.of(file, OpenDatabase.quarantinePath(file))) {
-            try (WalFrames frames = WalFrames.of(source)) {
+        for (Map.Entry<Path, Path> source : filesAndWals(file)) {
+            try (WalFrames frames = WalFrames.of(source.getKey(), source.getValue())) {
                 for (DatabaseImage image : frames.candidates()) {
-                    if (image.pageCount() == 0) {
+                    CommitGroupPosition stamp = FlippedBit.stampOf(image.page(1));
+                    if (image.pageCount() == 0 || (best > 0 && stamp != null && stamp.sequence() <= best)) {
                         continue;
                     }
                     image.copyTo(attempt);
@@ -83,6 +88,21 @@ public final class SqlSalvage {
         }
         Files.deleteIfExists(attempt);
         return tables;
+    }
+
+    /**
+     * Returns the pairs of a database file and a WAL that may have data, including the files that a start set aside.
+     */
+    private static List<Map.Entry<Path, Path>> filesAndWals(Path file) {
+        List<Map.Entry<Path, Path>> pairs = new ArrayList<>();
+        Path kept = WalRecovery.keptWal(file);
+        for (Path source : List.of(file, OpenDatabase.quarantinePath(file))) {
+            pairs.add(Map.entry(source, DatabaseFiles.sibling(source, "-wal")));
+            if (Files.exists(source) && Files.exists(kept)) {
+                pairs.add(Map.entry(source, kept));
+            }
+        }
+        return pairs;
     }
 
     private static boolean hasChecksum(Path copy, @Nullable Long reported) throws IOException {

@@ -33,7 +33,7 @@ public record DatabaseImage(WalFrames source, SortedMap<Integer, Long> walOffset
 
     /** Returns whether SQLite's own recovery gives this version. */
     public boolean isRecoveredBySqlite() throws IOException {
-        return equals(source.recovered());
+        return source.isInUse() && equals(source.recovered());
     }
 
     /** Returns whether a checkpoint of this version would change the database file. */

@@ -32,22 +32,29 @@ public final class WalFrames implements Closeable {
     private record Frame(int page, int pageCount, long offset, boolean valid) {}
 
     private final Path file;
+    private final Path walFile;
     private final List<Frame> frames = new ArrayList<>();
     private @Nullable RandomAccessFile database;
     private @Nullable RandomAccessFile wal;
     private int pageBytes = DatabasePages.BYTES;
     private int acceptedBySqlite; // the number of frames before the first invalid one
 
-    private WalFrames(Path file) {
+    private WalFrames(Path file, Path walFile) {
         this.file = file;
+        this.walFile = walFile;
     }
 
     /** Scans the WAL of the database {@code file}. Either file may be missing. */
     public static WalFrames of(Path file) throws IOException {
-        WalFrames found = new WalFrames(file);
+        return of(file, DatabaseFiles.sibling(file, "-wal"));
+    }
+
+    /** Scans {@code wal} as if it were the WAL of the database {@code file}. Either file may be missing. */
+    public static WalFrames of(Path file, Path wal) throws IOException {
+        WalFrames found = new WalFrames(file, wal);
         try {
             found.database = open(file);
-            found.wal = open(DatabaseFiles.sibling(file, "-wal"));
+            found.wal = open(wal);
             found.scan();
             return found;
         } catch (IOException | RuntimeException e) {
@@ -150,6 +157,11 @@ public final class WalFrames implements Closeable {
 
     Path file() {
         return file;
+    }
+
+    /** Returns whether SQLite would use this WAL for the database. */
+    boolean isInUse() {
+        return walFile.equals(DatabaseFiles.sibling(file, "-wal"));
     }
 
     int pageBytes() {

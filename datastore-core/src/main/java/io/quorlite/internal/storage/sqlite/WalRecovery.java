@@ -15,10 +15,15 @@ import org.slf4j.Logger;
 public final class WalRecovery {
     private static final Logger log = Loggers.getLogger(WalRecovery.class);
 
-    /** The suffix under which the last WAL with invalid frames is kept. */
-    public static final String KEPT = ".damaged-frames";
-
     private WalRecovery() {}
+
+    /**
+     * Returns the path at which the last WAL with invalid frames is kept. That WAL may have the only copy of the
+     * commits that the recovery omitted, but it may also be much older than the database.
+     */
+    public static Path keptWal(Path file) {
+        return DatabaseFiles.sibling(file, ".damaged-frames");
+    }
 
     /**
      * Leaves a WAL that is safe to checkpoint. Reads the whole database only if the WAL has a gap or seems stale.
@@ -59,7 +64,7 @@ public final class WalRecovery {
 
     private static void replaceWal(Path file, DatabaseImage image) throws IOException {
         Path wal = DatabaseFiles.sibling(file, "-wal");
-        Path kept = DatabaseFiles.sibling(file, KEPT);
+        Path kept = keptWal(file);
         Path next = DatabaseFiles.sibling(file, "-wal.new");
         try {
             image.writeWal(next);

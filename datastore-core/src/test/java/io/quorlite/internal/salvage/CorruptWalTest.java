@@ -1,0 +1,134 @@
+package io.quorlite.internal.salvage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.ReadLevel;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.KeyValue;
+import io.quorlite.mvcc.Op;
+import io.quorlite.testing.Directories;
+import io.quorlite.testing.FileDamage;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A single node whose WALs have the only copy of some keys and rows, and one corrupt value among them. */
+@RealTime
+@SafetyVerdict
+class CorruptWalTest {
+    private static final Bytes CORRUPT = Bytes.utf8("corrupt");
+    private static final List<Bytes> LATER =
+            IntStream.range(10, 70).mapToObj(i -> Bytes.utf8("later-" + i)).toList();
+
+    private static final String LARGE = "v".repeat(20_000) + "original" + "v".repeat(20_000);
+
+    @TempDir
+    Path parent;
+
+    private Path killed;
+
+    /** A reader blocks the checkpoint, as the transfer of a snapshot does, while the log is compacted. */
+    @BeforeEach
+    void write() throws IOException, SQLException {
+        Path running = parent.resolve("running");
+        killed = parent.resolve("killed");
+        try (Datastore store = SampleDirectory.open(running)) {
+            store.databases().create("shop").join();
+            SampleDirectory.sql(store, "shop", "CREATE TABLE orders (text)");
+        }
+        try (Datastore store = SampleDirectory.open(running);
+                Connection reader = DriverManager.getConnection("jdbc:sqlite:" + running.resolve("db/quorlite.db"));
+                Statement statement = reader.createStatement();
+                ResultSet open = statement.executeQuery("SELECT * FROM sqlite_schema")) {
+            assertThat(open.next()).isTrue();
+            store.put(Op.Put.of(CORRUPT, Bytes.utf8(LARGE))).join();
+            SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('" + LARGE + "')");
+            for (Bytes key : LATER) {
+                store.put(Op.Put.of(key, Bytes.utf8("v".repeat(30_000)))).join();
+                SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('later')");
+                DatastoreAccess.node(store).replication().compactLog().join();
+            }
+            Directories.copyRunning(running, killed);
+        }
+    }
+
+    @Test
+    void salvageAfterStartCorrectsFlippedBitInSqlFrame() throws IOException, SQLException {
+        FileDamage.replace(killed.resolve("db/sql/1.db-wal"), "original", "nriginal");
+        try (Datastore store = SampleDirectory.open(killed)) {
+            assertThatThrownBy(() -> rows(store)).hasMessageContaining("recover salvage");
+        }
+        assertThat(killed.resolve("db/sql/1.db.damaged-frames")).exists();
+
+        assertThat(new Salvage(killed).into(parent.resolve("new"), 42).databases())
+                .isEmpty();
+
+        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+            assertThat(rows(store)).hasSize(1 + LATER.size()).startsWith(LARGE);
+        }
+    }
+
+    @Test
+    void salvageAfterFailedStartKeepsTheKeysAfterTheCorruptFrame() throws IOException {
+        FileDamage.replace(killed.resolve("db/quorlite.db-wal"), "original", "XXXXXXXX");
+        assertThatThrownBy(() -> SampleDirectory.open(killed).close()).isInstanceOf(IOException.class);
+        assertThat(killed.resolve("db/quorlite.db.damaged-frames")).exists();
+
+        Losses losses = new Salvage(killed).into(parent.resolve("new"), 42);
+
+        assertThat(losses.keys()).containsOnlyKeys(CORRUPT);
+        assertThat(losses.laterWrites()).isFalse();
+        assertThat(losses.unidentified()).isZero();
+        assertThat(keysIn(parent.resolve("new"))).isEqualTo(LATER);
+    }
+
+    @Test
+    void salvageIgnoresOutdatedWals() throws IOException, SQLException {
+        Path node = parent.resolve("running");
+        try (Datastore store = SampleDirectory.open(node)) {
+            store.delete(new Op.DeleteRange(KeyRange.single(CORRUPT), false)).join();
+            store.put(Op.Put.of(LATER.get(0), Bytes.utf8("the newest value"))).join();
+            SampleDirectory.sql(store, "shop", "DELETE FROM orders WHERE text != 'later'");
+        }
+        for (String database : List.of("db/quorlite.db", "db/sql/1.db")) {
+            Files.copy(killed.resolve(database + "-wal"), node.resolve(database + ".damaged-frames"));
+        }
+        FileDamage.replace(node.resolve("db/quorlite.db"), "newest", "XXXXXX");
+
+        Losses losses = new Salvage(node).into(parent.resolve("new"), 42);
+
+        assertThat(losses.keys()).containsOnlyKeys(LATER.get(0));
+        assertThat(keysIn(parent.resolve("new"))).isEqualTo(LATER.subList(1, LATER.size()));
+        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+            assertThat(rows(store)).hasSize(LATER.size()).containsOnly("later");
+        }
+    }
+
+    private static List<String> rows(Datastore store) throws SQLException {
+        return SampleDirectory.sql(store, "shop", "SELECT text FROM orders ORDER BY rowid");
+    }
+
+    private static List<Bytes> keysIn(Path directory) throws IOException {
+        try (Datastore store = SampleDirectory.open(directory)) {
+            return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE).join().kvs().stream()
+                    .map(KeyValue::key)
+                    .toList();
+        }
+    }
+}
