@@ -122,7 +122,8 @@ public final class NodeFailure implements Consumer<Throwable> {
             return new DatastoreException(
                     Kind.STOPPED,
                     "this member was stopped by an error: " + failure.getMessage()
-                            + "; restart the member, which then repairs its Raft files or reports the next step");
+                            + "; restart the member. If the error recurs, replace the member, or salvage it if it is"
+                            + " the only one");
         }
         return failure instanceof CorruptDatabaseException
                 ? new DatastoreException(Kind.CORRUPT, "this member's data is corrupt: " + failure.getMessage())

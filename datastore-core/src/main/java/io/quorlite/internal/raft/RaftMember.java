@@ -299,7 +299,7 @@ final class RaftMember {
                 network.incarnations().start(network.transport(), membership, snapshotWorker);
                 listen(network.transport());
             }
-            boolean initialised = engine.start(options, timers);
+            boolean initialised = startEngine(timers);
             failures.started(cause -> timer.execute(() -> engine.fail(cause)));
             Throwable failure = failures.first();
             if (!initialised || failure != null) {
@@ -323,6 +323,21 @@ final class RaftMember {
             }
         }
         LOG.info("{} started as {}, members {}", config.self().name(), self, membership.members());
+    }
+
+    /**
+     * Starts SOFAJRaft, which throws instead of returning false if the replay fails during an only voter's election.
+     */
+    private boolean startEngine(UnaryOperator<Timer> timers) {
+        try {
+            return engine.start(options, timers);
+        } catch (RuntimeException e) {
+            if (failures.first() == null) {
+                throw e;
+            }
+            LOG.debug("the start of {} ended after a fatal error", config.self().name(), e);
+            return false;
+        }
     }
 
     private void listen(PeerTransport peers) throws IOException {

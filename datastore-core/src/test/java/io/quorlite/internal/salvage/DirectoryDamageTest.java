@@ -20,8 +20,10 @@ import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.Seeds;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,6 +40,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +146,21 @@ class DirectoryDamageTest {
                     : losses.unidentified() == 0 && !losses.laterWrites() ? "named losses" : "unnamed losses";
         }
         results.merge(damage + " " + (DATA.contains(kind) ? kind : "other") + ": " + result, 1, Integer::sum);
+    }
+
+    /** The replay runs beside the start. It finds the record before, during or after the member's election. */
+    @RepeatedTest(60)
+    void rebuildsLogWhoseCorruptRecordOnlyTheReplayFinds(@TempDir Path parent) throws Exception {
+        SampleDirectory sample = samples.get(0);
+        Path directory = parent.resolve("node");
+        Directories.copy(sample.stopped, directory);
+        List<Path> segments = Objects.requireNonNull(FileDamage.kinds(directory).get("raft/log/N.segment"));
+        try (FileChannel full = FileChannel.open(segments.get(segments.size() - 2), StandardOpenOption.WRITE)) {
+            full.truncate(4096);
+        }
+
+        assertThat(serves(directory, sample, "a truncated segment", false)).isTrue();
+        assertThat(directory.resolve("raft.damaged-1")).exists();
     }
 
     private static <T> T any(List<T> all, SplittableRandom random) {
