@@ -13,6 +13,7 @@ import io.quorlite.mvcc.Txn;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.Polling;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -61,6 +62,7 @@ final class SampleDirectory {
                     .join()
                     .kvs()
                     .forEach(kv -> keys.put(kv.key(), kv));
+            Polling.await("the reserve file", () -> Files.exists(stopped.resolve("reserve")));
             Directories.copyRunning(stopped, killed);
         }
     }
