@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -122,6 +123,16 @@ public final class DatabaseFiles {
         Files.move(installFile, file, StandardCopyOption.ATOMIC_MOVE);
         syncDirectory(file);
         log.info("installed database {} bytes={}", file, Files.size(file));
+    }
+
+    /** Creates {@code target} as a hard link to {@code file}, or as a synced copy if the file system has no links. */
+    static void linkOrCopy(Path file, Path target) throws IOException {
+        try {
+            Files.createLink(target, file);
+        } catch (UnsupportedOperationException | FileSystemException noHardLinks) {
+            Files.copy(file, target);
+            sync(target);
+        }
     }
 
     static void sync(Path file) throws IOException {

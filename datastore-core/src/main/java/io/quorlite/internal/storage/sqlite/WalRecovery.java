@@ -69,13 +69,13 @@ public final class WalRecovery {
         try {
             image.writeWal(next);
             Files.deleteIfExists(kept);
-            Files.createLink(kept, wal);
+            DatabaseFiles.linkOrCopy(wal, kept);
         } catch (IOException e) {
             Files.deleteIfExists(next);
-            if (!image.isRecoveredBySqlite()) {
+            if (!image.isRecoveredBySqlite() || image.source().hasGap()) {
                 throw e;
             }
-            // A full disk must not prevent the ordinary recovery from a torn write.
+            // A full disk must not prevent the ordinary recovery from a torn write, which hides no valid commit.
             log.warn("cannot keep the torn WAL of {}: {}", file, e.toString());
             return;
         }
