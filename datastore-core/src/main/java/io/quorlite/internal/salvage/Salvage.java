@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -188,12 +189,15 @@ public final class Salvage {
     private List<Losses.Database> copyDatabases(
             StoreState state, SalvageReplay replay, Path directory, Map<Long, Long> kept) throws IOException {
         SortedMap<Long, Long> counted = state.sqlCommitGroups();
+        LongUnaryOperator committed =
+                id -> Math.max(counted.getOrDefault(id, 0L), replay.loggedGroups.getOrDefault(id, 0L));
         Map<Long, List<String>> tables = new HashMap<>();
         DurableFile.createDirectories(directory);
         for (long id : counted.keySet()) {
             Long reported = ChecksumReports.decode(state.records().list(ChecksumReports.prefixOf(id)))
                     .leading();
-            tables.put(id, List.copyOf(SqlSalvage.copy(DatabaseFiles.sqlDirectory(database), directory, id, reported)));
+            Path from = DatabaseFiles.sqlDirectory(database);
+            tables.put(id, List.copyOf(SqlSalvage.copy(from, directory, id, reported, committed.applyAsLong(id))));
         }
         List<Losses.Database> lost = new ArrayList<>();
         try (OfflineApplier applier = new OfflineApplier(directory, counted, Math.max(1, raft.lastIndex()))) {
@@ -201,9 +205,7 @@ public final class Salvage {
             DatabaseBackup.names(state.records().list("")).forEach((id, name) -> {
                 CommitGroupPosition reached = applier.position(id);
                 List<String> named = tables.getOrDefault(id, List.of());
-                long expected = Math.max(
-                        Math.max(counted.getOrDefault(id, 0L), replay.loggedGroups.getOrDefault(id, 0L)),
-                        named.isEmpty() ? 0 : 1);
+                long expected = Math.max(committed.applyAsLong(id), named.isEmpty() ? 0 : 1);
                 sqlIndex = Math.max(sqlIndex, reached.appliedIndex());
                 if (reached.sequence() < expected) {
                     lost.add(new Losses.Database(name, reached.sequence(), expected - reached.sequence(), named));

@@ -52,6 +52,7 @@ class CorruptWalTest {
             store.databases().create("shop").join();
             SampleDirectory.sql(store, "shop", "CREATE TABLE orders (text)");
         }
+        Directories.copy(running, parent.resolve("empty"));
         try (Datastore store = SampleDirectory.open(running);
                 Connection reader = DriverManager.getConnection("jdbc:sqlite:" + running.resolve("db/quorlite.db"));
                 Statement statement = reader.createStatement();
@@ -96,6 +97,33 @@ class CorruptWalTest {
         assertThat(losses.laterWrites()).isFalse();
         assertThat(losses.unidentified()).isZero();
         assertThat(keysIn(parent.resolve("new"))).isEqualTo(LATER);
+    }
+
+    @Test
+    void startThatCannotReplaceTheWalLeavesItForTheSalvage() throws IOException {
+        FileDamage.replace(killed.resolve("db/quorlite.db-wal"), "original", "XXXXXXXX");
+        Files.createDirectory(killed.resolve("db/quorlite.db-wal.new"));
+        assertThatThrownBy(() -> SampleDirectory.open(killed).close()).isInstanceOf(IOException.class);
+
+        new Salvage(killed).into(parent.resolve("new"), 42);
+
+        assertThat(keysIn(parent.resolve("new"))).isEqualTo(LATER);
+    }
+
+    /** After a forced recovery, a kept WAL may have more commit groups than the history that replaced them. */
+    @Test
+    void salvageIgnoresTheWalOfAnAbandonedHistory() throws IOException, SQLException {
+        Path node = parent.resolve("empty");
+        try (Datastore store = SampleDirectory.open(node)) {
+            SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('current')");
+        }
+        Files.copy(killed.resolve("db/sql/1.db-wal"), node.resolve("db/sql/1.db.damaged-frames"));
+
+        assertThat(new Salvage(node).into(parent.resolve("new"), 42).isEmpty()).isTrue();
+
+        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+            assertThat(rows(store)).containsExactly("current");
+        }
     }
 
     @Test

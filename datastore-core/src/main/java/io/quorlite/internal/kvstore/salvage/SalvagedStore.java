@@ -51,11 +51,8 @@ public record SalvagedStore(
             if (replayableFrom.test(0)) {
                 return new SalvagedStore(0, new TreeMap<>(), 0, new TreeMap<>());
             }
-            // A start sets a WAL aside only for a consistent version. That version outranks a WAL that is outdated.
-            if (Files.exists(keptWal) && scans.stream().anyMatch(RecordScan::matchesTotals)) {
-                for (DatabaseImage image : kept.candidates()) {
-                    scans.add(new RecordScan(image, row -> {}));
-                }
+            if (Files.exists(keptWal) && scans.stream().noneMatch(scan -> replayableFrom.test(scan.appliedIndex()))) {
+                scans.addAll(continuedByLog(kept, replayableFrom, scans.stream().anyMatch(RecordScan::matchesTotals)));
             }
             RecordScan newest = Collections.max(
                     scans,
@@ -64,6 +61,24 @@ public record SalvagedStore(
                             .thenComparing(RecordScan::matchesTotals));
             return write(newest.image, source, target, true);
         }
+    }
+
+    /**
+     * Returns the versions in a kept WAL that the log continues. An outdated WAL mixes pages of different ages, so a
+     * version whose totals do not match is used only if its WAL is known to be newer than the database.
+     *
+     * @param comparable whether the database's own position is reliable
+     */
+    private static List<RecordScan> continuedByLog(WalFrames kept, LongPredicate replayableFrom, boolean comparable)
+            throws IOException {
+        List<RecordScan> scans = new ArrayList<>();
+        for (DatabaseImage image : kept.candidates()) {
+            RecordScan scan = new RecordScan(image, row -> {});
+            if (replayableFrom.test(scan.appliedIndex()) && (comparable || scan.matchesTotals())) {
+                scans.add(scan);
+            }
+        }
+        return scans;
     }
 
     /** Writes {@code target} from a closed database that no log continues, and omits the keys whose value is lost. */

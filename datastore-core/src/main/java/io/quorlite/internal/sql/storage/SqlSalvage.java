@@ -60,15 +60,22 @@ public final class SqlSalvage {
      *
      * @param reported the checksum that the members have reported for a restored database without a stamp; null if
      *     there is none
-     * @return the tables that any readable schema of the database names
+     * @param committed the number of commit groups that the database is known to have had. After a forced recovery, a
+     *     file that was set aside may have more, from a history that the cluster has abandoned.
+     * @return the tables that the readable schemas name, from the newest version down to the copied one
      */
-    public static SortedSet<String> copy(Path from, Path to, long id, @Nullable Long reported) throws IOException {
+    public static SortedSet<String> copy(Path from, Path to, long id, @Nullable Long reported, long committed)
+            throws IOException {
         Path file = DatabaseFiles.sqlFile(from, id);
         Path target = DatabaseFiles.sqlFile(to, id);
         Path attempt = DatabaseFiles.sibling(target, ".copy");
         SortedSet<String> tables = new TreeSet<>();
         long best = 0;
         for (Map.Entry<Path, Path> source : filesAndWals(file)) {
+            if (best > 0 && best >= committed) {
+                break;
+            }
+            long groupsMax = source.getValue().equals(WalRecovery.keptWal(file)) ? committed : Long.MAX_VALUE;
             try (WalFrames frames = WalFrames.of(source.getKey(), source.getValue())) {
                 for (DatabaseImage image : frames.candidates()) {
                     CommitGroupPosition stamp = FlippedBit.stampOf(image.page(1));
@@ -79,7 +86,7 @@ public final class SqlSalvage {
                     FlippedBit.correct(image, attempt);
                     LargeStack.run(() -> addTables(attempt, tables));
                     long groups = verifiedGroups(attempt, image);
-                    if (groups > best && hasChecksum(attempt, reported)) {
+                    if (groups > best && groups <= groupsMax && hasChecksum(attempt, reported)) {
                         best = groups;
                         DatabaseFiles.replace(attempt, target);
                     }
