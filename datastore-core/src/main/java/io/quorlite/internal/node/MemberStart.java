@@ -27,6 +27,15 @@ record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnv
     MemberNode open() throws IOException {
         SqliteVersion.requireSupported();
         try {
+            return openOrRepair();
+        } catch (IOException e) {
+            addRemedy(e);
+            throw e;
+        }
+    }
+
+    private MemberNode openOrRepair() throws IOException {
+        try {
             return openOnce();
         } catch (IOException e) {
             // The replay wraps the error of a record that the opening of the log did not verify.
@@ -37,7 +46,6 @@ record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnv
             if (cause instanceof CorruptLogException corrupt && repair(corrupt)) {
                 return openOnce();
             }
-            addRemedy(e);
             throw e;
         }
     }
