@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -15,6 +16,8 @@ import io.quorlite.testing.FileDamage;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,6 +25,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SafetyVerdict
 class CorruptWalTest {
     private static final Bytes CORRUPT = Bytes.utf8("corrupt");
+    private static final Bytes EARLY = Bytes.utf8("early");
     private static final List<Bytes> LATER =
             IntStream.range(10, 70).mapToObj(i -> Bytes.utf8("later-" + i)).toList();
 
@@ -51,6 +56,10 @@ class CorruptWalTest {
         try (Datastore store = SampleDirectory.open(running)) {
             store.databases().create("shop").join();
             SampleDirectory.sql(store, "shop", "CREATE TABLE orders (text)");
+            for (int i = 0; i < 20; i++) { // splits the root, so that the key stays on its leaf
+                store.put(Op.Put.of(EARLY, Bytes.utf8("v".repeat(1_000)))).join();
+            }
+            store.put(Op.Put.of(EARLY, Bytes.utf8("the early value"))).join();
         }
         Directories.copy(running, parent.resolve("empty"));
         try (Datastore store = SampleDirectory.open(running);
@@ -58,6 +67,7 @@ class CorruptWalTest {
                 Statement statement = reader.createStatement();
                 ResultSet open = statement.executeQuery("SELECT * FROM sqlite_schema")) {
             assertThat(open.next()).isTrue();
+            store.put(Op.Put.of(CORRUPT, Bytes.EMPTY)).join(); // writes the leaf of the early key to the WAL
             store.put(Op.Put.of(CORRUPT, Bytes.utf8(LARGE))).join();
             SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('" + LARGE + "')");
             for (Bytes key : LATER) {
@@ -127,6 +137,52 @@ class CorruptWalTest {
     }
 
     @Test
+    void forcedRecoveryHidesTheKeptWalFromLaterSalvages() throws IOException, SQLException {
+        Path node = parent.resolve("empty");
+        Files.copy(killed.resolve("db/sql/1.db-wal"), node.resolve("db/sql/1.db.damaged-frames"));
+        try (StoppedDirectory stopped = StoppedDirectory.open(node)) {
+            stopped.formNewGroup(41);
+        }
+        try (Datastore store = SampleDirectory.open(node)) {
+            for (int i = 0; i <= LATER.size(); i++) {
+                SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('current')");
+            }
+        }
+        FileDamage.replace(node.resolve("db/sql/1.db"), "current", "XXXXXXX");
+
+        assertThat(new Salvage(node).into(parent.resolve("new"), 42).databases())
+                .isEmpty();
+
+        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+            assertThat(rows(store)).containsOnly("current");
+        }
+    }
+
+    @Test
+    void salvagePrefersAnOlderPageToAZeroedOne() throws IOException {
+        Path wal = killed.resolve("db/quorlite.db-wal");
+        byte[] bytes = Files.readAllBytes(wal);
+        int pageBytes = ByteBuffer.wrap(bytes).getInt(8);
+        int found = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("the early value");
+        int frameEnd = found + (24 + pageBytes) - (found - 32) % (24 + pageBytes);
+        Arrays.fill(bytes, frameEnd - pageBytes, frameEnd, (byte) 0);
+        Files.write(wal, bytes);
+        assertThatThrownBy(() -> SampleDirectory.open(killed).close()).isInstanceOf(IOException.class);
+
+        Losses losses = new Salvage(killed).into(parent.resolve("new"), 42);
+
+        assertThat(losses.unidentified()).isNotZero();
+        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+            assertThat(keys(store)).contains(LATER.get(LATER.size() - 1));
+            assertThat(store.range(Op.Range.of(KeyRange.single(EARLY)), ReadLevel.LINEARIZABLE)
+                            .join()
+                            .kvs())
+                    .extracting(KeyValue::value)
+                    .containsExactly(Bytes.utf8("the early value"));
+        }
+    }
+
+    @Test
     void salvageIgnoresOutdatedWals() throws IOException, SQLException {
         Path node = parent.resolve("running");
         try (Datastore store = SampleDirectory.open(node)) {
@@ -152,11 +208,18 @@ class CorruptWalTest {
         return SampleDirectory.sql(store, "shop", "SELECT text FROM orders ORDER BY rowid");
     }
 
+    /** Checks that the checkpointed key has survived, and returns the other keys. */
     private static List<Bytes> keysIn(Path directory) throws IOException {
         try (Datastore store = SampleDirectory.open(directory)) {
-            return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE).join().kvs().stream()
-                    .map(KeyValue::key)
-                    .toList();
+            List<Bytes> keys = keys(store);
+            assertThat(keys).contains(EARLY);
+            return keys.stream().filter(key -> !key.equals(EARLY)).toList();
         }
+    }
+
+    private static List<Bytes> keys(Datastore store) {
+        return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE).join().kvs().stream()
+                .map(KeyValue::key)
+                .toList();
     }
 }

@@ -37,9 +37,7 @@ public record SalvagedStore(
      * @param replayableFrom whether the log has all entries after an index
      */
     public static SalvagedStore of(Path source, Path target, LongPredicate replayableFrom) throws IOException {
-        Path keptWal = WalRecovery.keptWal(source);
-        try (WalFrames frames = WalFrames.of(source);
-                WalFrames kept = WalFrames.of(source, keptWal)) {
+        try (WalFrames frames = WalFrames.of(source)) {
             List<RecordScan> scans = new ArrayList<>();
             for (DatabaseImage image : frames.candidates()) {
                 RecordScan scan = new RecordScan(image, row -> {});
@@ -51,16 +49,26 @@ public record SalvagedStore(
             if (replayableFrom.test(0)) {
                 return new SalvagedStore(0, new TreeMap<>(), 0, new TreeMap<>());
             }
-            if (Files.exists(keptWal) && scans.stream().noneMatch(scan -> replayableFrom.test(scan.appliedIndex()))) {
-                scans.addAll(continuedByLog(kept, replayableFrom, scans.stream().anyMatch(RecordScan::matchesTotals)));
+            Path keptWal = WalRecovery.keptWal(source);
+            if (Files.notExists(keptWal) || scans.stream().anyMatch(scan -> replayableFrom.test(scan.appliedIndex()))) {
+                return write(best(scans), source, target, true);
             }
-            RecordScan newest = Collections.max(
-                    scans,
-                    Comparator.comparingLong(RecordScan::appliedIndex)
-                            .thenComparing(RecordScan::isIntact)
-                            .thenComparing(RecordScan::matchesTotals));
-            return write(newest.image, source, target, true);
+            try (WalFrames kept = WalFrames.of(source, keptWal)) {
+                scans.addAll(continuedByLog(kept, replayableFrom, scans.stream().anyMatch(RecordScan::matchesTotals)));
+                return write(best(scans), source, target, true);
+            }
         }
+    }
+
+    /** Returns the newest version, and among equally new ones the most complete. */
+    private static DatabaseImage best(List<RecordScan> scans) {
+        return Collections.max(
+                        scans,
+                        Comparator.comparingLong(RecordScan::appliedIndex)
+                                .thenComparing(RecordScan::isIntact)
+                                .thenComparing(RecordScan::matchesTotals)
+                                .thenComparingLong(scan -> scan.sum.records()))
+                .image;
     }
 
     /**

@@ -8,6 +8,7 @@ import io.quorlite.internal.command.RequestId;
 import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
+import io.quorlite.internal.storage.sqlite.WalRecovery;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -63,6 +64,8 @@ final class SingleNodeRecovery {
             return;
         }
         StorePosition position = ClusterReassignment.reassign(data.database(), identity.clusterId());
+        WalRecovery.retireKeptWals(data.database().resolveSibling(""));
+        WalRecovery.retireKeptWals(data.sqlDatabases());
         stepHook.passed("database");
         StoppedMember member = log(data);
         CommitGroupRecount.run(data, member, position.appliedIndex());

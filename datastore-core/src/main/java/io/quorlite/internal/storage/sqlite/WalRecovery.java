@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -15,6 +16,8 @@ import org.slf4j.Logger;
 public final class WalRecovery {
     private static final Logger log = Loggers.getLogger(WalRecovery.class);
 
+    private static final String KEPT = ".damaged-frames";
+
     private WalRecovery() {}
 
     /**
@@ -22,7 +25,19 @@ public final class WalRecovery {
      * commits that the recovery omitted, but it may also be much older than the database.
      */
     public static Path keptWal(Path file) {
-        return DatabaseFiles.sibling(file, ".damaged-frames");
+        return DatabaseFiles.sibling(file, KEPT);
+    }
+
+    /** Renames the kept WALs in {@code directory}, so that no salvage reads commits that a new history has replaced. */
+    public static void retireKeptWals(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> files = Files.list(directory)) {
+                for (Path kept :
+                        files.filter(file -> file.toString().endsWith(KEPT)).toList()) {
+                    DurableFile.rename(kept, DatabaseFiles.sibling(kept, "-old"));
+                }
+            }
+        }
     }
 
     /**
